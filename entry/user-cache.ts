@@ -18,6 +18,7 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { cachedDataVersionTag } from "node:v8";
+import { unlessThrows } from "../api/machinery/unless-throws.js";
 import { removeFileSync } from "../host/files/remove-tree.js";
 import { type Archive, openArchive, packArchive, readSections, type Sections } from "./archive.js";
 import { isPrivate, resolvePrivateFolder } from "./private-folder.js";
@@ -49,14 +50,6 @@ export function userCacheFolder(env: NodeJS.ProcessEnv, platform: NodeJS.Platfor
   return path.join(HOME, platform === "darwin" ? "Library/Caches" : ".cache", "mockube");
 }
 
-function ignoringErrors<T>(action: () => T): T | undefined {
-  try {
-    return action();
-  } catch {
-    return undefined;
-  }
-}
-
 function sha256(...parts: readonly (string | Buffer)[]): Buffer {
   const hash = createHash("sha256");
   for (const part of parts) hash.update(part);
@@ -68,7 +61,7 @@ const describeRuntime = (): string =>
   JSON.stringify([
     process.versions,
     process.config,
-    ignoringErrors(() => statSync(process.execPath).size),
+    unlessThrows(() => statSync(process.execPath).size),
     cachedDataVersionTag(),
   ]);
 
@@ -87,7 +80,7 @@ function readEntry(folder: string, name: string): Archive | undefined {
   return {
     ...archive,
     read(section) {
-      const bytes = ignoringErrors(() => archive.read(section));
+      const bytes = unlessThrows(() => archive.read(section));
       if (!bytes) return undefined;
       const data = bytes.subarray(CHECKSUM_BYTES);
       return checksum(name, section, data).equals(bytes.subarray(0, CHECKSUM_BYTES)) ? data : undefined;
@@ -96,7 +89,7 @@ function readEntry(folder: string, name: string): Archive | undefined {
 }
 
 function readIntactSections(folder: string, name: string): Sections {
-  const entry = ignoringErrors(() => readEntry(folder, name));
+  const entry = unlessThrows(() => readEntry(folder, name));
   const sections = readSections(entry);
   entry?.close();
   return sections;
@@ -139,12 +132,12 @@ export function openUserCache(folder: string, buildId: string, onRefused?: () =>
   const tag = cachedDataVersionTag();
   return {
     read: () =>
-      ignoringErrors(() => {
+      unlessThrows(() => {
         const real = resolvePrivateFolder(folder);
         return real === undefined ? undefined : readEntry(real, name);
       }),
     write: (update) =>
-      ignoringErrors(() => {
+      unlessThrows(() => {
         // V8 accepts code only under the flags that it was saved with.
         if (cachedDataVersionTag() !== tag) return;
         const real = resolvePrivateFolder(folder, { create: true });

@@ -2,15 +2,10 @@
 import { realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
+import { unlessThrows } from "../api/machinery/unless-throws.js";
 
 /** Returns the user's home folder. A user without HOME or an account, as in some containers, gets one that is missing. */
-export function homeFolder(): string {
-  try {
-    return homedir();
-  } catch {
-    return "/nonexistent";
-  }
-}
+export const homeFolder = (): string => unlessThrows(() => homedir()) ?? "/nonexistent";
 
 export function isProcessRunning(pid: number | undefined): boolean {
   try {
@@ -23,10 +18,7 @@ export function isProcessRunning(pid: number | undefined): boolean {
 }
 
 /** Whether two paths name the same folder, directly or through links. */
-export function isSameFolder(first: string, second: string): boolean {
-  try {
-    return first === second || path.relative(realpathSync.native(first), realpathSync.native(second)) === "";
-  } catch {
-    return false;
-  }
-}
+export const isSameFolder = (first: string, second: string): boolean =>
+  unlessThrows(
+    () => first === second || path.relative(realpathSync.native(first), realpathSync.native(second)) === "",
+  ) ?? false;

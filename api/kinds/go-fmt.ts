@@ -79,7 +79,7 @@ function haveSameSourceText(a: unknown, b: unknown): boolean {
   return a instanceof NumberText && b instanceof NumberText && a.text === b.text;
 }
 
-function countDefinedKeys(object: Record<string, unknown>): number {
+export function countDefinedKeys(object: Record<string, unknown>): number {
   let count = 0;
   for (const key in object) {
     if (object[key] !== undefined) count++;

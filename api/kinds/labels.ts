@@ -8,6 +8,7 @@ import { type FieldError, invalid, quote } from "../machinery/field.js";
 import { parseInt64 } from "../machinery/int64.js";
 import { contains } from "../machinery/lists.js";
 import { isQualifiedName, isValidLabelValue } from "../machinery/names.js";
+import { unlessThrows } from "../machinery/unless-throws.js";
 import { aggregateFieldErrors } from "./go-fmt.js";
 import type { LabelSelector } from "./schema/api/meta.v1.js";
 
@@ -274,13 +275,8 @@ export const matchesValidSelector = (
  * Formats a selector for `kubectl get -o wide` and describe: `<none>` if empty, `<error>` if malformed. Source:
  * metav1.FormatLabelSelector.
  */
-export function formatLabelSelector(selector: LabelSelector | null | undefined): string {
-  try {
-    return labelSelectorAsSelector(selector).toString() || "<none>";
-  } catch {
-    return "<error>";
-  }
-}
+export const formatLabelSelector = (selector: LabelSelector | null | undefined): string =>
+  unlessThrows(() => labelSelectorAsSelector(selector).toString() || "<none>") ?? "<error>";
 
 /**
  * Whether `labels` has every pair of `set`, such as a Service's selector. Unlike `selectorFromSet`, it allocates

@@ -92,3 +92,16 @@ export const formatMetrics = (families: readonly MetricFamily[]): string =>
     ])
     .map((line) => `${line}\n`)
     .join("");
+
+export const gauge = (name: string, help: string, samples: readonly MetricSample[]): MetricFamily => ({
+  name,
+  help,
+  type: "gauge",
+  samples,
+});
+export const counter = (name: string, help: string, samples: readonly MetricSample[]): MetricFamily => ({
+  name,
+  help,
+  type: "counter",
+  samples,
+});

@@ -4,6 +4,7 @@
  * Errors have the text of Go's time package.
  */
 
+import { daysInMonth } from "../cel/evaluate/time.js";
 import { parseDurationNanos, quoted, TimeError } from "../machinery/duration.js";
 
 export { TimeError };
@@ -17,12 +18,6 @@ interface Instant {
   readonly millis: number;
   readonly nanos: number;
 }
-
-/**
- * Returns the number of days in a month (1 to 12). For `Date.UTC`, day 0 of the next month is the last day of this
- * month. The year is mapped to 2000–2399, which is safe because leap years repeat every 400 years.
- */
-const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 
 /**
  * Reads a time one layout element at a time, like Go's time.Parse, so that an error can name the element that failed.
@@ -123,7 +118,7 @@ function parseInstant(text: string, layout: string): Instant {
   const nanos = reader.readFraction();
   const offsetMinutes = reader.readZoneOffset();
   reader.expectEnd();
-  if (day < 1 || day > daysIn(year, month)) throw reader.rangeError("day");
+  if (day < 1 || day > daysInMonth(year, month)) throw reader.rangeError("day");
 
   // Set the year with `setUTCFullYear`, because `Date.UTC` would read the years 0 to 99 as 1900 to 1999.
   const date = new Date(0);

@@ -1,6 +1,7 @@
 /** URLs as Go parses them, with its errors. Source: net/url Parse. */
 import { parseAddress } from "./addresses.js";
 import { quote } from "./field.js";
+import { unlessThrows } from "./unless-throws.js";
 
 export interface GoURL {
   readonly scheme: string;
@@ -35,7 +36,7 @@ function splitURL(text: string, isRequest: boolean): RawURLParts {
 }
 
 /** Decodes well-formed escapes. */
-function percentDecode(text: string): string {
+export function percentDecode(text: string): string {
   if (!text.includes("%")) return text;
   // The capture group puts the hex digits of each escape at the odd indexes.
   return Buffer.concat(
@@ -138,3 +139,6 @@ export const escapePath = (path: string): string => path.replace(NEEDS_ESCAPING,
 /** Returns the path with its original escapes, if they are valid. Source: net/url EscapedPath. */
 export const escapedPath = ({ path, rawPath }: GoURL): string =>
   VALID_ENCODED_PATH.test(rawPath) || path === "*" ? rawPath : escapePath(path);
+
+/** Decodes percent escapes, or returns the text unchanged if one is invalid. */
+export const percentDecode = (text: string): string => unlessThrows(() => decodeURIComponent(text)) ?? text;

@@ -7,9 +7,9 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, readlinkSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import path from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { readProcessFile, writeProcessFile } from "../../cluster/state/process-file.js";
 import { isProcessRunning } from "../../host/local-machine.js";
-import { unlessThrows } from "../../host/unless-throws.js";
 
 /** The index of `starttime` among the fields that follow the command's name. Source: proc_pid_stat(5). */
 const START_TIME_FIELD = 19;

@@ -7,10 +7,11 @@
 import { createHash } from "node:crypto";
 import { lstatSync, mkdirSync, readFileSync, rmdirSync, statSync, unlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { hasCluster } from "../../cluster/state/up-options.js";
+import { readableEntries } from "../../host/files/readable-entries.js";
 import { homeFolder, isProcessRunning, isSameFolder } from "../../host/local-machine.js";
 import { clusterNameOf, mockubeHome, namedClustersFolder } from "../../host/named-clusters.js";
-import { readableEntries, unlessThrows } from "../../host/unless-throws.js";
 
 /** A state folder, or the kubeconfig and process of an in-memory cluster. */
 interface ClusterLocation {

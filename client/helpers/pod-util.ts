@@ -4,7 +4,7 @@
  */
 
 import { isTerminalPhase } from "../../api/kinds/core/pod/phase.js";
-import type { PodCondition } from "../../api/kinds/schema/api/core.v1.js";
+import type { ContainerStatus, PodCondition } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../api.js";
 import type { Informer } from "../client.js";
 import { parseTime } from "./time.js";
@@ -92,3 +92,8 @@ export function maxRestarts(pod: Pod): { regular: number; sidecar: number } {
   );
   return { regular: highestRestartCount(pod.status?.containerStatuses), sidecar: highestRestartCount(sidecars) };
 }
+
+export const containerStatusesOf = ({ status }: Pod): ContainerStatus[] => [
+  ...(status?.initContainerStatuses ?? []),
+  ...(status?.containerStatuses ?? []),
+];

@@ -1,6 +1,7 @@
 /** Runs the commands of a copy, and ends those that make no progress, as on a network drive that has gone. */
 import { spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import type { Logger } from "../../client/component/types.js";
 import { listTrees, signalIfAlive } from "../../runtimes/common/process-tree.js";
 
@@ -35,13 +36,8 @@ function logged(argv: readonly string[], result: CommandResult, log: Logger): Co
   return result;
 }
 
-function readProc(pid: number, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, "latin1");
-  } catch {
-    return "";
-  }
-}
+const readProc = (pid: number, name: string): string =>
+  unlessThrows(() => readFileSync(`/proc/${pid}/${name}`, "latin1")) ?? "";
 
 /** Returns a text that changes whenever the processes read, write or compute. Source: proc(5), utime and stime. */
 function readProgress(leader: number): string {

@@ -1,5 +1,5 @@
 /** Finds and reports the volumes whose folder is missing, as when `volumes/` is a disk that is not mounted, or that have lost their files. */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { PERSISTENT_VOLUMES, PODS } from "../../client/api.js";
 import { createDiskFolders, hasOnlyFolders, isDiskFolderName } from "../../client/disks/disk-folders.js";
@@ -15,20 +15,12 @@ import {
   wasVolumeUsed,
 } from "../../client/disks/used-volumes.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import { readableEntries } from "../../host/files/readable-entries.js";
 import { asNamelessVolume } from "../../kubelet/volume-manager/volumes.js";
 import type { VolumeUse } from "../../simulation/files/disks.js";
 import type { ClusterStorage, PlaneWith } from "../plane/types.js";
 
 const MAX_NAMED_VOLUMES = 5;
-
-/** A folder that cannot be read gives no evidence. */
-function listNames(folder: string): string[] {
-  try {
-    return existsSync(folder) ? readdirSync(folder) : [];
-  } catch {
-    return [];
-  }
-}
 
 function recordIfFilled(volumesDir: string, name: string): void {
   if (!wasVolumeUsed(volumesDir, name) && !hasOnlyFolders(path.join(volumesDir, name)))
@@ -48,7 +40,7 @@ export const trackVolumeUse = (volumesDir: string): VolumeUse => ({
  */
 export function recordFilledVolumes({ volumesDir, store }: ClusterStorage, moment: "start" | "stop"): void {
   if (store.findLoss?.()) return;
-  for (const name of listNames(volumesDir).filter(isDiskFolderName)) {
+  for (const name of readableEntries(volumesDir).filter(isDiskFolderName)) {
     if (isVolumeMissing(volumesDir, name)) continue;
     const folder = path.join(volumesDir, name);
     if (hasOnlyFolders(folder)) forgetVolumeUse(volumesDir, name);
@@ -76,7 +68,7 @@ function reportMissingVolumes({
   storage: { volumesDir },
   api: { informers },
 }: PlaneWith<"storage" | "api">): MissingVolumesReport[] {
-  const used = listNames(usedVolumesFolder(volumesDir)).filter(isDiskFolderName);
+  const used = readableEntries(usedVolumesFolder(volumesDir)).filter(isDiskFolderName);
   if (!used.some((name) => isVolumeMissing(volumesDir, name))) return [];
 
   const volumes = informers.informer(PERSISTENT_VOLUMES).list();

@@ -1,9 +1,9 @@
 /** Registers simulated nodes with a remote cluster. */
 
+import { forEachConcurrently } from "../../api/machinery/concurrently.js";
 import { NODES, type Node } from "../../client/api.js";
 import type { Client, Informers } from "../../client/client.js";
 import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
-import { forEachConcurrently } from "../../client/helpers/concurrently.js";
 import { createSubnets, type Subnets } from "../../kubelet/network/subnets.js";
 
 /** How long to wait for the controller manager to allocate a new node's pod CIDR. */

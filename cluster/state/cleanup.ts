@@ -1,5 +1,6 @@
 import { readdirSync, rmdirSync } from "node:fs";
 import path from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { removeTreeSync } from "../../host/files/remove-tree.js";
 import { KIND_AUDIT_FOLDER, KIND_MARKER_FILE } from "../../host/named-clusters.js";
 import { isWorkFolder } from "../../runtimes/oci/names.js";
@@ -101,10 +102,4 @@ export function removeStoreFiles(folder: string, names: readonly string[]): void
 }
 
 /** Lists a folder, or returns undefined if it does not exist. */
-function tryReadDir(folder: string): readonly string[] | undefined {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return undefined;
-  }
-}
+const tryReadDir = (folder: string): readonly string[] | undefined => unlessThrows(() => readdirSync(folder));

@@ -1,6 +1,7 @@
 /** Records the load balancers' claims to ports of this machine, so that each keeps its place after a restart or restore. */
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { replaceFileSync } from "../../host/files/replace-file.js";
 
 export const PORT_CLAIMS_FILE = "port-claims.json";
@@ -11,13 +12,9 @@ const MAX_CLAIMS = 1000;
 /** A load balancer is displaced once another program has had its port. It then stays at its node port. */
 type ClaimState = "claimed" | "displaced";
 
-function readClaims(folder: string | undefined): Map<string, ClaimState> {
-  try {
-    return new Map(folder ? JSON.parse(readFileSync(path.join(folder, PORT_CLAIMS_FILE), "utf8")) : []);
-  } catch {
-    return new Map();
-  }
-}
+const readClaims = (folder: string | undefined): Map<string, ClaimState> =>
+  unlessThrows(() => new Map(folder ? JSON.parse(readFileSync(path.join(folder, PORT_CLAIMS_FILE), "utf8")) : [])) ??
+  new Map();
 
 export class PortClaims {
   private readonly claims: Map<string, ClaimState>;

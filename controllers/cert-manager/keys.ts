@@ -4,6 +4,7 @@ import { promisify } from "node:util";
 import { type Certificate, tryParseCertificate } from "../../api/kinds/certificates/certificate.js";
 import { certificatePem, pemBlocks } from "../../api/kinds/certificates/pem.js";
 import type { Secret } from "../../api/kinds/schema/api/core.v1.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 
 export interface KeyParameters {
   readonly algorithm: string;
@@ -48,13 +49,8 @@ export const decodeCertificates = (data: string | undefined): Certificate[] =>
 export const encodeCertificates = (certificates: readonly Pick<Certificate, "raw">[]): string =>
   toBase64([...new Set(certificates.map(({ raw }) => certificatePem(raw)))].join(""));
 
-export function readPrivateKey(secret: Secret | undefined): KeyObject | undefined {
-  try {
-    return createPrivateKey(Buffer.from(secret?.data?.["tls.key"] ?? "", "base64"));
-  } catch {
-    return undefined;
-  }
-}
+export const readPrivateKey = (secret: Secret | undefined): KeyObject | undefined =>
+  unlessThrows(() => createPrivateKey(Buffer.from(secret?.data?.["tls.key"] ?? "", "base64")));
 
 /** Returns undefined unless the Secret has a certificate and its private key. */
 export function readKeyPair(secret: Secret | undefined): SecretKeyPair | undefined {

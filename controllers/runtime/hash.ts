@@ -1,4 +1,5 @@
 import type { Release } from "../../api/kinds/releases/types.js";
+import { escapeGoJson } from "../../api/machinery/go-json.js";
 import { goDump } from "./go-dump.js";
 import { safeEncode } from "./safe-encode.js";
 
@@ -21,14 +22,7 @@ export function fnv1a(text: string | Buffer): number {
   return hash >>> 0;
 }
 
-const ESCAPES: Readonly<Record<string, string>> = {
-  "<": "\\u003c",
-  ">": "\\u003e",
-  "&": "\\u0026",
-  "\u2028": "\\u2028",
-  "\u2029": "\\u2029",
-};
-const goString = (text: string): string => JSON.stringify(text).replace(/[<>&\u2028\u2029]/g, (c) => ESCAPES[c]);
+const goString = (text: string): string => escapeGoJson(JSON.stringify(text));
 
 /**
  * Serializes a value as Go's encoding/json prints a map, with sorted keys and HTML escapes. Equal values therefore give

@@ -5,11 +5,11 @@
 import type { Pod } from "../../client/api.js";
 import type { ControllerDecision } from "../../client/explanations/journal.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
-import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
+import { containerStatusesOf, isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { MAX_NAMES_SHOWN } from "../../controllers/runtime/explanations.js";
 import { keyOfObject } from "../findings/finding.js";
-import { type CheckSubject, childrenOf, containerStatusesOf, findWorkload, podsOf } from "../objects/workloads.js";
+import { type CheckSubject, childrenOf, findWorkload, podsOf } from "../objects/workloads.js";
 
 const MAX_FOLLOWED = 8;
 

@@ -2,8 +2,8 @@
 import { PODS } from "../../client/api.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { USAGE } from "../../client/explanations/usage.js";
+import { containerStatusesOf } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
-import { containerStatusesOf } from "../objects/workloads.js";
 import type { RootCause } from "./index.js";
 
 /** How far to advance the clock for a program or a retry whose time is not known. */

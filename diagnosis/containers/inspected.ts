@@ -2,10 +2,10 @@
 import type { Container, ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
-import { isPodActive } from "../../client/helpers/pod-util.js";
+import { containerStatusesOf, isPodActive } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import type { ObservedRun } from "../../kubelet/pod/refusals.js";
-import { type CheckSubject, containerStatusesOf, podsOf } from "../objects/workloads.js";
+import { type CheckSubject, podsOf } from "../objects/workloads.js";
 
 export interface InspectedContainer {
   readonly pod: Pod;

@@ -4,6 +4,7 @@ import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { shorten } from "../../api/machinery/shorten.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
+import { containerStatusesOf } from "../../client/helpers/pod-util.js";
 import { maskSecrets } from "../containers/secret-masking.js";
 import type { CheckContext } from "../context.js";
 import { causeIdOf } from "../findings/cause-id.js";
@@ -11,7 +12,6 @@ import type { FailedContainer, Finding, RawFinding } from "../findings/finding.j
 import { translateFix } from "../findings/fix-steps.js";
 import { foldLines } from "../findings/folding.js";
 import type { PhraseTranslator } from "../findings/sentence.js";
-import { containerStatusesOf } from "../objects/workloads.js";
 import { passGate } from "../storage/gate.js";
 
 const SEARCHED_LINES = 200;

@@ -15,7 +15,7 @@ import {
   rollingOut,
   say,
 } from "../../client/explanations/phrase.js";
-import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
+import { containerStatusesOf, isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { ordinalOf, revisionOf, startOrdinal } from "../../controllers/statefulset/identity.js";
 import type { CheckContext } from "../context.js";
@@ -25,7 +25,6 @@ import { formatObject } from "../findings/finding.js";
 import { either, inSteps } from "../findings/fix-steps.js";
 import {
   type CheckSubject,
-  containerStatusesOf,
   helmHooksOf,
   ownerOf,
   podsOf,

@@ -7,12 +7,12 @@ import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { CONTROLLER_REVISIONS, PODS, type Pod, type PodTemplateSpec } from "../../client/api.js";
 import type { Controller } from "../../client/controller/types.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
-import { isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
+import { containerStatusesOf, isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
 import { CHANGES_ONLY, type Informers } from "../../client/index.js";
 import { toRunningController } from "../../client/workqueue/work-queue.js";
 import { addControllerIndex, listControlledBy } from "../../controllers/runtime/adoption.js";
 import type { CheckContext } from "../context.js";
-import { type CheckSubject, childrenOf, containerStatusesOf, podsOf, templateOf, topOf } from "../objects/workloads.js";
+import { type CheckSubject, childrenOf, podsOf, templateOf, topOf } from "../objects/workloads.js";
 
 const HASH_LABEL = "controller-revision-hash";
 const MAX_REVISIONS = 2000;

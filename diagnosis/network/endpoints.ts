@@ -8,7 +8,7 @@ import { ENDPOINT_SLICES, PODS, type Pod } from "../../client/api.js";
 import { formatPatch, kubectl, kubectlPatch } from "../../client/explanations/commands.js";
 import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
 import { advise, type Fix, incidental, type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
-import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
+import { containerStatusesOf, isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import { SERVICE_NAME_LABEL } from "../../controllers/endpointslice/slices.js";
 import { explainUnavailablePods } from "../../controllers/runtime/explanations.js";
 import type { Place } from "../../simulation/container/index.js";
@@ -19,14 +19,7 @@ import { nameFrom } from "../findings/cause-id.js";
 import { formatList, formatObject } from "../findings/finding.js";
 import { ifSo } from "../findings/fix-steps.js";
 import { declaredPorts, type LabelValues, selectedPods, selectorOf } from "../objects/services.js";
-import {
-  type CheckSubject,
-  containerStatusesOf,
-  subjectOf,
-  templateOf,
-  topWorkloadOf,
-  WORKLOADS,
-} from "../objects/workloads.js";
+import { type CheckSubject, subjectOf, templateOf, topWorkloadOf, WORKLOADS } from "../objects/workloads.js";
 
 /** The cluster, and the pod whose attempt has failed. `secretLabel` starts its host name, if that is from a Secret. */
 export type Inquiry = CheckContext & { readonly pod: Pod; readonly secretLabel?: string | undefined };

@@ -2,10 +2,10 @@
 
 import { gunzipSync } from "node:zlib";
 import { parse } from "yaml";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { type ApiObject, CONFIG_MAPS, SECRETS } from "../../client/api.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
-import { unlessThrows } from "../../host/unless-throws.js";
 import type { ConfigObject } from "../../kubelet/pod/start-inputs.js";
 import type { CheckSubject } from "./workloads.js";
 

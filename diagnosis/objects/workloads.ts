@@ -1,7 +1,7 @@
 /** Relates pods, their workloads and their templates. */
 
 import { type ConventionalObject, isKind } from "../../api/kinds/conventions.js";
-import type { ContainerStatus, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
+import type { PodSpec } from "../../api/kinds/schema/api/core.v1.js";
 import {
   type ApiObject,
   CRON_JOBS,
@@ -114,11 +114,6 @@ export function containerFieldPath(spec: PodSpec, container: string): string {
   const containingList = lists.find((list) => spec[list]?.some(({ name }) => name === container)) ?? "containers";
   return `${containingList}[${container}]`;
 }
-
-export const containerStatusesOf = ({ status }: Pod): ContainerStatus[] => [
-  ...(status?.initContainerStatuses ?? []),
-  ...(status?.containerStatuses ?? []),
-];
 
 export const helmHooksOf = ({ metadata }: ApiObject): string[] =>
   metadata.annotations?.["helm.sh/hook"]?.split(",").map((hook) => hook.trim().toLowerCase()) ?? [];

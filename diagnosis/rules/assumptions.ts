@@ -7,6 +7,7 @@ import { quantityValue } from "../../api/machinery/quantity.js";
 import { type Pod, SERVICES } from "../../client/api.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
+import { containerStatusesOf } from "../../client/helpers/pod-util.js";
 import { findImageProfile } from "../../kubelet/images/index.js";
 import { stopSignalOf } from "../../kubelet/launch-config/stop-signal.js";
 import { affectsCommand } from "../../kubelet/pod/skips.js";
@@ -16,7 +17,7 @@ import { computeCapabilities, includesCapability } from "../../simulation/files/
 import type { CheckContext, CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../findings/finding.js";
 import { findNamedVolume } from "../objects/volumes.js";
-import { containerStatusesOf, isHelmTest, podSpecField, podsOf, topWorkloadOf } from "../objects/workloads.js";
+import { isHelmTest, podSpecField, podsOf, topWorkloadOf } from "../objects/workloads.js";
 
 type VolumeSources = Pick<Volume, "hostPath" | "nfs"> & { readonly local?: { readonly path: string } | undefined };
 

@@ -6,11 +6,12 @@
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import { isTerminalPhase } from "../../api/kinds/core/pod/phase.js";
 import { type ApiObject, CONTROLLER_REVISIONS, type Pod, type PodDisruptionBudget } from "../../client/api.js";
+import { containerStatusesOf } from "../../client/helpers/pod-util.js";
 import { addControllerIndex, listControlledBy } from "../../controllers/runtime/adoption.js";
 import type { CheckContext } from "../context.js";
 import type { FindingCode } from "../findings/codes.js";
 import { conditionsOf, timeOf } from "../objects/fields.js";
-import { type CheckSubject, childrenOf, containerStatusesOf, WORKLOADS } from "../objects/workloads.js";
+import { type CheckSubject, childrenOf, WORKLOADS } from "../objects/workloads.js";
 import { listOwnedCertificates } from "../references/creators.js";
 import { referencesOf } from "../references/table.js";
 import { hasUnmanagedPods } from "../rules/disruption-budgets.js";

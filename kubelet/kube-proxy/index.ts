@@ -5,6 +5,7 @@
 
 import { ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { ServicePort } from "../../api/kinds/schema/api/core.v1.js";
+import { shuffled } from "../../api/machinery/lists.js";
 import { NODES, PODS } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { Place, Protocol, Route } from "../../simulation/container/index.js";
@@ -69,15 +70,6 @@ export function servicesAt(informers: Informers, address: string): readonly Stor
 }
 
 const protocolOf = ({ protocol = "TCP" }: ServicePort): string => protocol;
-
-function shuffled<T>(items: readonly T[], random: () => number): T[] {
-  const mixed = [...items];
-  for (let i = mixed.length - 1; i > 0; i--) {
-    const j = Math.floor(random() * (i + 1));
-    [mixed[i], mixed[j]] = [mixed[j] as T, mixed[i] as T];
-  }
-  return mixed;
-}
 
 type ProxyNode = ReturnType<AddressIndex["nodeHostingIP"]>;
 

@@ -6,6 +6,7 @@
 import { closeSync, type Dirent, fstatSync, openSync, readdirSync, readSync, statSync } from "node:fs";
 import path from "node:path";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { removeTreeSync } from "../../host/files/remove-tree.js";
 import type { Sink } from "../../simulation/container/index.js";
 import { isPodFolder } from "../folders/index.js";
@@ -193,13 +194,8 @@ function remove(folder: string): void {
 }
 
 /** Returns undefined if the folder does not exist or cannot be read. */
-function listEntries(folder: string): Dirent[] | undefined {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch {
-    return undefined;
-  }
-}
+const listEntries = (folder: string): Dirent[] | undefined =>
+  unlessThrows(() => readdirSync(folder, { withFileTypes: true }));
 
 /**
  * Whether a folder holds only logs and records of skipped commands. A namespace's history for `mockube check` is also

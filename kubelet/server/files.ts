@@ -1,7 +1,4 @@
-/** Serves `/logs/`: the container logs in the node's /var/log. Sources: pkg/kubelet ServeLogs, net/http FileServer. */
-
-import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
-import type { Pod } from "../../client/api.js";
+import { containerStatusesOf } from "../../client/helpers/pod-util.js";
 import type { LogChunks } from "../logs/index.js";
 import type { KubeletHost } from "./host.js";
 
@@ -9,18 +6,13 @@ import type { KubeletHost } from "./host.js";
 type LogTreeEntry = Folder | (() => LogChunks);
 interface Folder extends ReadonlyMap<string, LogTreeEntry> {}
 
-const statusesOf = ({ status }: Pod): ContainerStatus[] => [
-  ...(status?.initContainerStatuses ?? []),
-  ...(status?.containerStatuses ?? []),
-];
-
 function buildLogTree({ pods, logFile }: KubeletHost): Folder {
   const byPod = new Map<string, Folder>();
   const containers = new Map<string, LogTreeEntry>();
   for (const pod of pods) {
     const { name, namespace, uid = "" } = pod.metadata;
     const podFolder = new Map<string, Folder>();
-    for (const { name: container, containerID = "", restartCount: restarts = 0 } of statusesOf(pod)) {
+    for (const { name: container, containerID = "", restartCount: restarts = 0 } of containerStatusesOf(pod)) {
       if (!containerID) continue;
       const file = (): LogChunks => logFile({ uid, container, restartCount: restarts });
       podFolder.set(container, new Map([[`${restarts}.log`, file]]));

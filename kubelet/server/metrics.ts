@@ -3,7 +3,7 @@
  * metrics/prometheus.go.
  */
 
-import { formatMetrics, type MetricFamily } from "../../api/kinds/prometheus.js";
+import { counter, formatMetrics, gauge, type MetricFamily } from "../../api/kinds/prometheus.js";
 import { quantityValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
 import type { KubeletHost } from "./host.js";
@@ -12,19 +12,6 @@ import type { VolumeStats } from "./volumes.js";
 
 const NANOSECONDS_PER_SECOND = 1e9;
 const secondsOf = (time: string): number => Date.parse(time) / 1000;
-
-const gauge = (name: string, help: string, samples: MetricFamily["samples"]): MetricFamily => ({
-  name,
-  help,
-  type: "gauge",
-  samples,
-});
-const counter = (name: string, help: string, samples: MetricFamily["samples"]): MetricFamily => ({
-  name,
-  help,
-  type: "counter",
-  samples,
-});
 
 /** Serves `/metrics/resource`. */
 export function resourceMetrics(host: KubeletHost): string {

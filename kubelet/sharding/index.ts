@@ -3,11 +3,11 @@
  * whose Lease expires is taken over. Each process also holds a membership Lease, so that its peers can count it.
  */
 
+import { forEachConcurrently } from "../../api/machinery/concurrently.js";
 import { NODES, type Node } from "../../client/api.js";
 import type { Informer, Informers, ResourceClient } from "../../client/client.js";
 import type { Clock, Logger } from "../../client/component/types.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
-import { forEachConcurrently } from "../../client/helpers/concurrently.js";
 import { createLimiter } from "../../client/helpers/limiter.js";
 import { describeError } from "../../host/user-error.js";
 import { LEASE_NAMESPACE, LEASES, type NodeLease } from "../node/lease.js";

@@ -5,7 +5,7 @@ import { PERSISTENT_VOLUMES, type PersistentVolume, PODS } from "../../client/ap
 import { createDiskFolders } from "../../client/disks/disk-folders.js";
 import type { Cluster } from "../../cluster/index.js";
 import { VOLUME_FOLDERS } from "../../cluster/state/pod-data.js";
-import { readableEntries } from "../../host/unless-throws.js";
+import { readableEntries } from "../../host/files/readable-entries.js";
 import { ENTRY_COST } from "../../simulation/files/disk-budget.js";
 import type { FullStorage } from "../../ui/protocol/lab.js";
 import { type BoardTexts, textsFor } from "../../ui/texts/class.js";

@@ -2,7 +2,8 @@
 
 import { lstatSync } from "node:fs";
 import path from "node:path";
-import { readableEntries, unlessThrows } from "../../host/unless-throws.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import { readableEntries } from "../../host/files/readable-entries.js";
 
 export interface FolderUsage {
   readonly bytes: number;

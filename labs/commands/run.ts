@@ -1,6 +1,7 @@
 /** Runs the commands of labs in a shell, as a learner would type them. */
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Limiter } from "../../client/helpers/limiter.js";
+import { killGroup } from "../../host/processes/kill-group.js";
 import { UserError } from "../../host/user-error.js";
 import { findOwnKubeconfigIn, guardEnvironment } from "../../testing/guard/wrapped-command.js";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
@@ -40,15 +41,6 @@ const MAX_OUTPUT_LENGTH = 64 * 1024 * 1024;
 
 export const TOO_MUCH_OUTPUT = "the command printed too much\n";
 export const timeoutMessage = (limitMs: number): string => `the command timed out after ${limitMs / 1000} s\n`;
-
-/** Kills a command's process group, which includes every process that it started. */
-function killGroup({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): void {
-  try {
-    if (pid) process.kill(-pid, signal);
-  } catch {
-    // all its processes have ended already
-  }
-}
 
 const runningScripts = new Set<ChildProcess>();
 /** Scripts that were killed because mockube is stopping. Their results must not count as failed checks. */

@@ -3,8 +3,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
-import { unlessThrows } from "../../host/unless-throws.js";
 import { completionOf } from "../../ui/protocol/completion.js";
 import type { LabStanding } from "../../ui/protocol/course.js";
 import type { Lab } from "../definition/format.js";

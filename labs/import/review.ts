@@ -1,7 +1,7 @@
 /** Finds what a scenario needs and the terminal lacks, by parsing its scripts and the code in its text. Pure. */
 
 import { posix } from "node:path";
-import { unlessThrows } from "../../host/unless-throws.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { ALL_PACKAGES } from "../../simulation/images/base/packages.js";
 import { isInternetHost } from "../../simulation/kernel/supervision/knowledge.js";
 import type { ShellCommand } from "../../simulation/shell/syntax/index.js";

@@ -2,8 +2,8 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { constants, getPriority, setPriority } from "node:os";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { toShellExitCode } from "../../host/processes/exit-code.js";
-import { unlessThrows } from "../../host/unless-throws.js";
 import type { SandboxedProcess } from "./types.js";
 
 const { priority } = constants;

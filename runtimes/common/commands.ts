@@ -1,10 +1,11 @@
 /** Runs external commands with a deadline, and writes each one and its error output to the debug log. */
-import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import type { Logger } from "../../client/component/types.js";
+import { killGroup } from "../../host/processes/kill-group.js";
 import { scriptPath, TOOL_PATH } from "./tools.js";
 
 /** Source: the default of the kubelet's runtimeRequestTimeout. */
@@ -59,15 +60,6 @@ export function startCommand(
   return { child, readErrors: () => errors.trim() };
 }
 
-/** Signals a started command together with its children. */
-export function killCommand({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): void {
-  try {
-    if (pid) process.kill(-pid, signal);
-  } catch {
-    // The command and its children have already exited.
-  }
-}
-
 export interface CommandRunOptions extends HostCommandOptions {
   readonly input?: string;
   /** Default: `COMMAND_TIMEOUT_MS`. With 0, there is no deadline. */
@@ -91,9 +83,9 @@ export async function runCommand(argv: readonly string[], options: CommandRunOpt
   let timer: NodeJS.Timeout | undefined;
   const interrupt = (reason: unknown): void => {
     interruption ??= reason;
-    killCommand(child, "SIGTERM");
+    killGroup(child, "SIGTERM");
     clearTimeout(timer);
-    timer = setTimeout(killCommand, KILL_DELAY_MS, child);
+    timer = setTimeout(killGroup, KILL_DELAY_MS, child);
   };
   const onAbort = (): void => interrupt(signal?.reason);
   const onTimeout = (): void => interrupt(new Error(`${argv.join(" ")} did not finish in ${timeoutMs / 1000} s`));

@@ -3,7 +3,8 @@
  * mockube is killed.
  */
 import { once } from "node:events";
-import { COMMAND_TIMEOUT_MS, type HostCommandOptions, killCommand, startCommand } from "./commands.js";
+import { killGroup } from "../../host/processes/kill-group.js";
+import { COMMAND_TIMEOUT_MS, type HostCommandOptions, startCommand } from "./commands.js";
 
 export interface NamespaceHolder {
   /** The first line that the script has printed. */
@@ -36,7 +37,7 @@ export async function startNamespaceHolder(
   const withDeadline = <T>(work: Promise<T>): Promise<T> => {
     const timer = setTimeout(() => {
       timeoutError = `a helper process did not respond in ${COMMAND_TIMEOUT_MS / 1000} s`;
-      killCommand(child);
+      killGroup(child);
     }, COMMAND_TIMEOUT_MS);
     return work.finally(() => clearTimeout(timer));
   };

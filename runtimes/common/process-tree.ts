@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import type { ProcessSample } from "../../simulation/container/index.js";
 
 /** Where the processes of one container are found. */
@@ -35,13 +36,7 @@ const toHostProcess = ([pid, state, parent, group]: readonly string[]): HostProc
   group: Number(group),
 });
 
-function unlessGone<T>(read: () => T[]): T[] {
-  try {
-    return read();
-  } catch {
-    return [];
-  }
-}
+const unlessGone = <T>(read: () => T[]): T[] => unlessThrows(() => read()) ?? [];
 
 /** Omits the second field, which is the command's name in parentheses and may contain anything. Source: proc(5). */
 const readStatFields = (folder: string): string[] =>

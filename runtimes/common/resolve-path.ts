@@ -4,6 +4,7 @@
 import { readlinkSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { UserError } from "../../host/user-error.js";
 import type { PlannedMount } from "./description.js";
 
@@ -25,13 +26,7 @@ export function toHostPath(mounts: readonly MountLocation[], file: string): stri
   return mount ? path.join(mount.source, path.relative(mount.path, file)) : file;
 }
 
-function readLink(file: string): string | undefined {
-  try {
-    return readlinkSync(file);
-  } catch {
-    return undefined;
-  }
-}
+const readLink = (file: string): string | undefined => unlessThrows(() => readlinkSync(file));
 
 /** Resolves the links in a container's path. The file need not exist. */
 export function resolveInContainer(mounts: readonly MountLocation[], file: string): string {

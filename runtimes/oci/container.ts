@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { taggedName } from "../../api/machinery/image-reference.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import type { Pod } from "../../client/api.js";
 import { UserError } from "../../host/user-error.js";
 import { computeLimits } from "../../kubelet/launch-config/limits.js";
@@ -79,13 +80,10 @@ interface Launched {
 }
 
 /** Without a PID namespace of its own or a cgroup, a container's processes are known only by the files that they have mounted. */
-function hasMounted(pid: number, bundle: string): boolean {
-  try {
-    return readFileSync(`/proc/${pid}/mountinfo`, "latin1").includes(`/${path.basename(bundle)}/termination-log `);
-  } catch {
-    return false;
-  }
-}
+const hasMounted = (pid: number, bundle: string): boolean =>
+  unlessThrows(() =>
+    readFileSync(`/proc/${pid}/mountinfo`, "latin1").includes(`/${path.basename(bundle)}/termination-log `),
+  ) ?? false;
 
 export class OciContainer implements RealContainer, PodMember, StoppingContainer {
   readonly exited: Promise<number>;

@@ -1,6 +1,7 @@
 /** Connections through a proxy. Source: Go's net/http Transport.dialConn. */
 import { STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
+import { percentDecode } from "../../api/machinery/url.js";
 import { ProxyResponseReader } from "./reader.js";
 import { type EgressTarget, type FindProxy, proxyFromEnvironment } from "./rules.js";
 import { socksHandshake } from "./socks.js";
@@ -43,14 +44,6 @@ export function proxyHeaders({ username, password }: URL): { "proxy-authorizatio
   if (username === "" && password === "") return {};
   const credentials = `${percentDecode(username)}:${percentDecode(password)}`;
   return { "proxy-authorization": `Basic ${Buffer.from(credentials).toString("base64")}` };
-}
-
-function percentDecode(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
 }
 
 /**

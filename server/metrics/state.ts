@@ -3,24 +3,12 @@ import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js"
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { storagePrefix, storedKind } from "../../api/kinds/kind.js";
 import type { MetricFamily, MetricSample } from "../../api/kinds/prometheus.js";
+import { counter, gauge } from "../../api/kinds/prometheus.js";
 import type { Store } from "../../storage/store.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import type { PriorityLevel } from "../flowcontrol/level.js";
 import type { SeatBounds } from "../flowcontrol/shares.js";
 import { decodeEntry } from "../objects/entries.js";
-
-const gauge = (name: string, help: string, samples: readonly MetricSample[]): MetricFamily => ({
-  name,
-  help,
-  type: "gauge",
-  samples,
-});
-const counter = (name: string, help: string, samples: readonly MetricSample[]): MetricFamily => ({
-  name,
-  help,
-  type: "counter",
-  samples,
-});
 
 /** The number of objects of each kind. Source: apiserver pkg/storage/etcd3/metrics. */
 function storedObjects(kinds: KindCatalogue, store: Store): readonly MetricFamily[] {

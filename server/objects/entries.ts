@@ -14,6 +14,7 @@ import {
 } from "../../api/kinds/kind.js";
 import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
+import { forEachConcurrently } from "../../api/machinery/concurrently.js";
 import { DecodeError } from "../../api/machinery/decode-error.js";
 import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 import { isShrinkableEntry } from "../../storage/entries/entry.js";
@@ -26,7 +27,10 @@ import { bareInternalError } from "../errors.js";
 import { canonicalize, sameContent } from "./normalize.js";
 import { type ExternalCaller, PendingDecision } from "./pending.js";
 import { shareEqualSubtrees } from "./structural-sharing.js";
-import { convertByWebhook, convertInDecision, forEachConcurrently } from "./webhook-conversion.js";
+import { convertByWebhook, convertInDecision } from "./webhook-conversion.js";
+
+/** The number of objects that one request converts at the same time. */
+const MAX_CONVERSIONS = 16;
 
 /**
  * Returns an entry's parsed object, with kind and apiVersion. The result is cached and shared, and must not be
@@ -241,7 +245,9 @@ export function ensureConverted(entries: readonly KeyValue[], kind: Kind): void 
   };
   const unconverted = entries.filter(needsWebhook);
   if (unconverted.length > 0)
-    throw new PendingDecision(() => forEachConcurrently(unconverted, (entry) => convertEntry(entry, kind)));
+    throw new PendingDecision(() =>
+      forEachConcurrently(unconverted, (entry) => convertEntry(entry, kind), MAX_CONVERSIONS),
+    );
 }
 
 /** Converts an object to its storage version. */

@@ -4,23 +4,6 @@ import type { ApiObject, Unstructured } from "../../api/kinds/object.js";
 import { storedText } from "../codec/encode.js";
 import type { ExternalCaller } from "./pending.js";
 
-/** The number of objects that one request converts at the same time. */
-const MAX_CONCURRENCY = 16;
-
-/** Calls `run` for each item, with up to MAX_CONCURRENCY calls in flight. After a failure, no more calls start. */
-export async function forEachConcurrently<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
-  let next = 0;
-  const work = async (): Promise<void> => {
-    while (next < items.length) await run(items[next++]);
-  };
-  try {
-    await Promise.all(Array.from({ length: Math.min(MAX_CONCURRENCY, items.length) }, work));
-  } finally {
-    // After a failure, keep the other workers from taking more items.
-    next = items.length;
-  }
-}
-
 /** An object with only apiVersion and kind needs no webhook. Source: webhook_converter.go isEmptyUnstructuredObject. */
 const isEmpty = (object: Unstructured): boolean =>
   Object.keys(object).every((key) => key === "apiVersion" || key === "kind" || object[key] === undefined);

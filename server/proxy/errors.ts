@@ -1,12 +1,8 @@
 /** Errors of connections to proxied servers, with Go's message. Sources: net, net/http. */
+
+import { DIAL_ERRORS } from "../../api/http/dial-errors.js";
 import { quote } from "../../api/machinery/field.js";
 import type { ProxyLocation } from "./location.js";
-
-const DIAL_ERRORS: Readonly<Record<string, string>> = {
-  ECONNREFUSED: "connect: connection refused",
-  EHOSTUNREACH: "connect: no route to host",
-  ETIMEDOUT: "i/o timeout",
-};
 
 export const formatHost = ({ address, port }: Pick<ProxyLocation, "address" | "port">): string =>
   `${address.includes(":") ? `[${address}]` : address}${port && `:${port}`}`;

@@ -2,13 +2,13 @@
  * Translates the errors of failed webhook requests from Node's wording into Go's. Sources: Go's net, crypto/tls,
  * net/http ReadResponse.
  */
+
+import { DIAL_ERRORS } from "../../api/http/dial-errors.js";
 import { quote } from "../../api/machinery/field.js";
 
 const CONNECT_ERRORS: Readonly<Record<string, string>> = {
-  ECONNREFUSED: "connect: connection refused",
-  EHOSTUNREACH: "connect: no route to host",
+  ...DIAL_ERRORS,
   ENETUNREACH: "connect: network is unreachable",
-  ETIMEDOUT: "i/o timeout",
 };
 
 /**

@@ -3,11 +3,12 @@
  * what they add and remove. The kubelet and the volume drivers remove whole folders unseen, so the folders are measured
  * again before a write is refused.
  */
-import { readdirSync, type Stats } from "node:fs";
+import { type Stats } from "node:fs";
 import { join } from "node:path";
 import { BUDGETS, inSteps } from "../../api/machinery/budgets.js";
 import { countWork } from "../../api/machinery/work.js";
 import { SystemError } from "../errors.js";
+import { listIfReadable } from "./disk-space.js";
 import { lstatIfExists } from "./host-calls.js";
 
 /** What a file or folder costs apart from its content. It limits their number, and so the time that a copy takes. */
@@ -25,18 +26,10 @@ export interface DiskLimit {
   readonly onReached?: () => void;
 }
 
-function listNames(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-}
-
 /** Returns the cost of a folder's contents. Holes count, because a program can fill them. Hard links count once. */
 function costOf(folder: string, hardLinks = new Set<number>()): number {
   let cost = 0;
-  for (const name of listNames(folder)) {
+  for (const name of listIfReadable(folder)) {
     const path = join(folder, name);
     const stats = lstatIfExists(path);
     cost += ENTRY_COST;

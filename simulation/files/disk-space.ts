@@ -1,6 +1,7 @@
 /** Tracks how much of a volume's capacity its files use. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { CapacityError } from "../errors.js";
 import { lstatIfExists } from "./host-calls.js";
 
@@ -62,10 +63,4 @@ export function measureSize(path: string, measurement = startMeasurement()): num
   return bytes;
 }
 
-function listIfReadable(path: string): readonly string[] {
-  try {
-    return readdirSync(path);
-  } catch {
-    return [];
-  }
-}
+export const listIfReadable = (path: string): readonly string[] => unlessThrows(() => readdirSync(path)) ?? [];

@@ -1,5 +1,6 @@
 /** Opens paths as descriptors: regular files, and paths such as `/dev/stdout`. */
 import { posix } from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { SystemError } from "../errors.js";
 import type { Handle, Opening } from "../files/files.js";
 import type { Process } from "./program.js";
@@ -96,13 +97,8 @@ function descriptorAt(process: Opener, path: string): Descriptor | undefined {
   return stream;
 }
 
-function isSymlink({ files }: Opener, path: string): boolean {
-  try {
-    return files.lstat(path).kind === "link";
-  } catch {
-    return false;
-  }
-}
+const isSymlink = ({ files }: Opener, path: string): boolean =>
+  unlessThrows(() => files.lstat(path).kind === "link") ?? false;
 
 /** Follows symlinks until a path names a device or an open descriptor. Returns undefined for other files. */
 function resolveSpecialDescriptor(process: Opener, path: string): Descriptor | undefined {

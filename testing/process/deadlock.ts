@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import type { MessagePort } from "node:worker_threads";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { parseTcpSockets } from "../../runtimes/common/tcp-sockets.js";
 
 /** Stands for a cluster that is still starting. Its clients wait at the forwarder. */
@@ -38,16 +39,7 @@ const GRACE_MS = 1000;
 /** The numbers of fields in /proc/PID/stat. Source: proc_pid_stat(5). */
 const STAT_FIELDS = { session: 6, startTime: 22 } as const;
 
-/** Runs `read` and ignores errors, because a process's /proc files vanish when it exits. */
-function tryOnProcess<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}
-
-const readProc = (file: string): string => tryOnProcess(() => readFileSync(`/proc/${file}`, "utf8")) ?? "";
+const readProc = (file: string): string => unlessThrows(() => readFileSync(`/proc/${file}`, "utf8")) ?? "";
 
 function readStat(pid: number, field: keyof typeof STAT_FIELDS): string | undefined {
   const stat = readProc(`${pid}/stat`);
@@ -63,14 +55,14 @@ export const childrenOfThread = (thread: string): number[] =>
   readProc(`${thread}/children`).match(/\d+/g)?.map(Number) ?? [];
 
 const childrenOf = (pid: number): number[] =>
-  tryOnProcess(() => readdirSync(`/proc/${pid}/task`))?.flatMap((id) => childrenOfThread(`${pid}/task/${id}`)) ?? [];
+  unlessThrows(() => readdirSync(`/proc/${pid}/task`))?.flatMap((id) => childrenOfThread(`${pid}/task/${id}`)) ?? [];
 
 /**
  * Whether a process ignores SIGINT. `SigIgn` is a hexadecimal bit mask in which SIGINT has the value 2, so the pattern
  * matches every last digit that includes that bit.
  */
 const ignoresSigint = (pid: number): boolean => /^SigIgn:.*[2367abef]$/m.test(readProc(`${pid}/status`));
-const readsDevNull = (pid: number): boolean => tryOnProcess(() => readlinkSync(`/proc/${pid}/fd/0`)) === "/dev/null";
+const readsDevNull = (pid: number): boolean => unlessThrows(() => readlinkSync(`/proc/${pid}/fd/0`)) === "/dev/null";
 
 /**
  * Returns the children that a process is waiting for, excluding background jobs. A shell starts those with SIGINT
@@ -112,9 +104,9 @@ function isConnected(pids: readonly number[], ports: readonly number[]): boolean
 }
 
 function hasOpenSocket(pid: number, sockets: readonly string[]): boolean {
-  const descriptors = tryOnProcess(() => readdirSync(`/proc/${pid}/fd`)) ?? [];
+  const descriptors = unlessThrows(() => readdirSync(`/proc/${pid}/fd`)) ?? [];
   return descriptors.some((fd) => {
-    const target = tryOnProcess(() => readlinkSync(`/proc/${pid}/fd/${fd}`));
+    const target = unlessThrows(() => readlinkSync(`/proc/${pid}/fd/${fd}`));
     return target !== undefined && sockets.includes(target);
   });
 }
@@ -122,12 +114,12 @@ function hasOpenSocket(pid: number, sockets: readonly string[]): boolean {
 function terminateTree(commandPid: number): void {
   // Remember the tree, because a survivor gets another parent when its shell exits. The start time exposes a reused PID.
   const processes = processTree(commandPid, childrenOf).map((pid) => ({ pid, startTime: readStat(pid, "startTime") }));
-  for (const { pid } of processes) tryOnProcess(() => process.kill(pid, "SIGTERM"));
+  for (const { pid } of processes) unlessThrows(() => process.kill(pid, "SIGTERM"));
   setTimeout(() => {
     const survivors = processes
       .filter(({ pid, startTime }) => startTime !== undefined && readStat(pid, "startTime") === startTime)
       .flatMap(({ pid }) => processTree(pid, childrenOf));
-    for (const pid of new Set(survivors)) tryOnProcess(() => process.kill(pid, "SIGKILL"));
+    for (const pid of new Set(survivors)) unlessThrows(() => process.kill(pid, "SIGKILL"));
   }, GRACE_MS);
 }
 

@@ -4,6 +4,7 @@ import { Readable } from "node:stream";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { CRDS } from "../../api/kinds/resources.js";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import {
   CHANGES_ONLY,
   type Informer,
@@ -13,7 +14,6 @@ import {
 } from "../../client/client.js";
 import type { Cluster } from "../../cluster/index.js";
 import { heldPortsOf } from "../../cluster/network/held-ports.js";
-import { unlessThrows } from "../../host/unless-throws.js";
 import { ClusterHistory, type HistoryChange } from "../history/history.js";
 import { keyOf, type ObjectSummary, summaryKey } from "../history/summary.js";
 import { summarizeService, WATCHED_CUSTOM_RESOURCES, WATCHED_RESOURCES } from "./summary.js";

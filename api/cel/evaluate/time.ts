@@ -28,7 +28,7 @@ const TIMESTAMP = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,](\d+))?(?:
  * Returns the number of days in a one-based month. Date.UTC misreads the years 0 to 99, so the year is first mapped to
  * 2000–2399. That is safe, because leap years repeat every 400 years.
  */
-const daysInMonth = (year: number, month: number): number =>
+export const daysInMonth = (year: number, month: number): number =>
   new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 
 /**

@@ -4,17 +4,12 @@
  */
 import { quote } from "../../machinery/field.js";
 import { goJson } from "../../machinery/go-json.js";
+import { type ResourceRef } from "../resources.js";
 import { formatGroupVersionKind, type ReviewVersion } from "../reviews.js";
 import type { GroupVersionKind, Status } from "../schema/api/meta.v1.js";
 
 export const ADMISSION_GROUP = "admission.k8s.io";
 const KIND = "AdmissionReview";
-
-interface ResourceName {
-  readonly group: string;
-  readonly version: string;
-  readonly resource: string;
-}
 
 /** The contents of an admission request. Objects and options are JSON text, undefined if there are none. */
 export interface AdmissionRequestAttributes {
@@ -23,9 +18,9 @@ export interface AdmissionRequestAttributes {
    * `resource` and `requestResource`.
    */
   readonly kind: GroupVersionKind;
-  readonly resource: ResourceName;
+  readonly resource: ResourceRef;
   readonly requestKind: GroupVersionKind;
-  readonly requestResource: ResourceName;
+  readonly requestResource: ResourceRef;
   readonly subresource: string;
   readonly name: string;
   readonly namespace: string;
@@ -43,7 +38,7 @@ export interface AdmissionRequestAttributes {
 }
 
 const typeText = ({ group, version, kind }: GroupVersionKind): string => goJson({ group, version, kind });
-const resourceText = ({ group, version, resource }: ResourceName): string => goJson({ group, version, resource });
+const resourceText = ({ group, version, resource }: ResourceRef): string => goJson({ group, version, resource });
 const optionalField = (name: string, value = ""): string => (value === "" ? "" : `"${name}":${goJson(value)},`);
 
 function userText({ name, uid, groups, extra }: AdmissionRequestAttributes["user"]): string {

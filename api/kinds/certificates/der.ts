@@ -251,3 +251,11 @@ export function parseOid(content: Buffer): string {
   arcs[0] -= root * 40;
   return `${root}.${arcs.join(".")}`;
 }
+
+export function withErrorMessage<T>(message: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof DerError ? new DerError(message) : error;
+  }
+}

@@ -1,6 +1,6 @@
 /** Parses public keys with Go's rules. Source: crypto/x509 parsePublicKey. */
 import { createPublicKey, type KeyObject } from "node:crypto";
-import { DerError, DerReader } from "./der.js";
+import { DerError, DerReader, withErrorMessage } from "./der.js";
 import { bitString, NULL, oid, sequence, unsigned } from "./write.js";
 
 /** An algorithm's OID and its DER-encoded parameters. `parameters` is an empty buffer if the algorithm has none. */
@@ -80,14 +80,6 @@ function parseEcKey(parameters: Buffer, bits: Buffer): KeyObject {
   if (bits[0] !== 4) throw new DerError("ecdsa: invalid uncompressed public key");
   if (bits.length !== size) throw new DerError(`invalid ${curve} point encoding`);
   return buildPublicKey([oid(EC), oid(name)], bits, `${curve} point not on curve`);
-}
-
-function withErrorMessage<T>(message: string, read: () => T): T {
-  try {
-    return read();
-  } catch (error) {
-    throw error instanceof DerError ? new DerError(message) : error;
-  }
 }
 
 /** Creates a key from the parsed values rather than the original bytes, so that it contains only validated data. */

@@ -1,7 +1,7 @@
 /** Alternative names of a certificate. Sources: crypto/x509 parseCSRExtensions, parseSANExtension, marshalSANs. */
 import { quote } from "../../machinery/field.js";
 import { parseURL } from "../../machinery/url.js";
-import { type DerElement, DerError, DerReader, TAG } from "./der.js";
+import { type DerElement, DerError, DerReader, TAG, withErrorMessage } from "./der.js";
 import { context, sequence } from "./write.js";
 
 export interface AlternativeNames {
@@ -72,14 +72,6 @@ export function parseGeneralNames(value: Buffer | undefined): AlternativeNames {
     if (name.tag === TAGS.ip) result.ip.push(parseAddress(name.content));
   }
   return result;
-}
-
-function withErrorMessage<T>(text: string, read: () => T): T {
-  try {
-    return read();
-  } catch (error) {
-    throw error instanceof DerError ? new DerError(text) : error;
-  }
 }
 
 function readAscii({ content }: DerElement, name: string): string {

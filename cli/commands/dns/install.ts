@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, unlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { readableEntries } from "../../../host/unless-throws.js";
+import { readableEntries } from "../../../host/files/readable-entries.js";
 import { UserError } from "../../../host/user-error.js";
 import type { MachineFiles } from "./detect.js";
 import { type CommandLines, isWrittenByMockube, type ResolverRemoval, type ResolverSetup } from "./plan.js";

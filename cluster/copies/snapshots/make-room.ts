@@ -4,6 +4,7 @@
  */
 import { chmodSync, lstatSync, readdirSync, realpathSync, type Stats, statfsSync, truncateSync } from "node:fs";
 import path from "node:path";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import { type FileSteps, runInSlices } from "../../../host/files/steps.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { removeReserve } from "../../../storage/index.js";
@@ -21,20 +22,11 @@ interface PodFile {
   readonly stats: Stats;
 }
 
-/** Returns undefined if the file is gone or unreadable. Pods keep running during the search. */
-function attempt<T>(call: () => T): T | undefined {
-  try {
-    return call();
-  } catch {
-    return undefined;
-  }
-}
-
 /** Adds a folder's contents by inode, so that hard links count once. */
 function* listTree(folder: string, found: Map<number, PodFile>): FileSteps {
-  for (const name of attempt(() => readdirSync(folder)) ?? []) {
+  for (const name of unlessThrows(() => readdirSync(folder)) ?? []) {
     const file = path.join(folder, name);
-    const stats = attempt(() => lstatSync(file));
+    const stats = unlessThrows(() => lstatSync(file));
     if (stats) found.set(stats.ino, { file, stats });
     if (stats?.isDirectory()) yield* listTree(file, found);
     yield;
@@ -61,7 +53,7 @@ function emptyFile({ file }: PodFile): void {
 function* emptyLargestFirst(files: readonly PodFile[], hasRoom: () => boolean): FileSteps {
   for (const entry of files.toSorted((a, b) => b.stats.blocks - a.stats.blocks)) {
     if (hasRoom()) return;
-    attempt(() => emptyFile(entry));
+    unlessThrows(() => emptyFile(entry));
     yield;
   }
 }

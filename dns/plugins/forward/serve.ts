@@ -3,6 +3,7 @@
 import type { DnsReply } from "../../../api/dns-wire/read.js";
 import { type DnsAnswer, emptyAnswer, FLAG, joinLabels, RCODE } from "../../../api/dns-wire/records.js";
 import { encodeMessage } from "../../../api/dns-wire/write.js";
+import { shuffled } from "../../../api/machinery/lists.js";
 import { isInZone } from "../../corefile/zones.js";
 import type { DnsHandler, DnsPlugin, DnsRequest } from "../plugin.js";
 import type { UpstreamHealth } from "./health.js";
@@ -37,15 +38,6 @@ const ATTEMPTS_PER_SERVER = 2;
 
 const failure = (rcode: number, error?: string): DnsAnswer => emptyAnswer(rcode, { error, answeredBy: "forward" });
 
-function shuffle(servers: readonly ForwardServer[], random: () => number): ForwardServer[] {
-  const shuffled = [...servers];
-  for (let i = shuffled.length - 1; i > 0; i--) {
-    const j = Math.floor(random() * (i + 1));
-    [shuffled[i], shuffled[j]] = [shuffled[j], shuffled[i]];
-  }
-  return shuffled;
-}
-
 /**
  * Creates a function that is called for each query, and returns the servers in the order in which to try them. Source:
  * CoreDNS plugin/forward/policy.go.
@@ -56,7 +48,7 @@ export function createServerOrder(
   random: () => number,
 ): () => readonly ForwardServer[] {
   if (policy === "sequential" || servers.length === 1) return () => servers;
-  if (policy === "random") return () => shuffle(servers, random);
+  if (policy === "random") return () => shuffled(servers, random);
   let turn = 0;
   return () => {
     turn = (turn + 1) % servers.length;

@@ -4,6 +4,7 @@
  */
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
+import { DIAL_ERRORS } from "../../../api/http/dial-errors.js";
 import { UnsendableError } from "../../../api/http/headers.js";
 import { gatewayOf } from "../../network/subnets.js";
 import { resolveImage } from "../../pod/identity.js";
@@ -24,12 +25,6 @@ export class DialError extends Error {
 
 /** Thrown if mockube cannot know what a real node would reach. */
 export class UnknownTargetError extends Error {}
-
-const CAUSES: Readonly<Record<string, string>> = {
-  ECONNREFUSED: "connect: connection refused",
-  EHOSTUNREACH: "connect: no route to host",
-  ETIMEDOUT: "i/o timeout",
-};
 
 const isLoopback = (host: string): boolean => /^(?:localhost|::1|0\.0\.0\.0|127\.[\d.]+)$/.test(host);
 
@@ -93,7 +88,10 @@ export async function dialFromNode(target: HandlerTarget, host: string, port: nu
     if (code === "EHOSTUNREACH" && isPublicIPv4(host) && !target.containers.isStrict) throw new UnknownTargetError();
   }
   const address = host === "localhost" ? "127.0.0.1" : host;
-  throw new DialError(`dial tcp ${address}:${port}: ${CAUSES[code] ?? CAUSES.ECONNREFUSED}`, code === "ECONNREFUSED");
+  throw new DialError(
+    `dial tcp ${address}:${port}: ${DIAL_ERRORS[code] ?? DIAL_ERRORS.ECONNREFUSED}`,
+    code === "ECONNREFUSED",
+  );
 }
 
 /** Describes why a request got no response, in the words of Go's net packages. */

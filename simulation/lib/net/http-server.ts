@@ -10,6 +10,7 @@ import type { Duplex } from "node:stream";
 import { H2cDecliningRequest } from "../../../api/http/h2c.js";
 import { UnsendableError } from "../../../api/http/headers.js";
 import { writeResponseHead } from "../../../api/http/outgoing.js";
+import { percentDecode } from "../../../api/machinery/url.js";
 import { ProcessEnded, SystemError } from "../../errors.js";
 import { createTlsAcceptor, peerCertificatesOf, type TlsIdentity } from "../../kernel/network/secure.js";
 import type { Process } from "../../kernel/program.js";
@@ -54,14 +55,6 @@ export type WebHandler = (request: WebRequest, process: Process) => WebResponse 
 
 const MAX_BODY_BYTES = 32 * 1024 * 1024;
 
-const decodeIfValid = (text: string): string => {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-};
-
 const EMPTY_BODY = Buffer.alloc(0);
 
 /** Reads a request body. Returns undefined if it is too large. */
@@ -92,7 +85,7 @@ function toWebRequest(message: IncomingMessage, body: Buffer): WebRequest {
   return {
     method,
     target: url,
-    path: decodeIfValid(path),
+    path: percentDecode(path),
     query: new URLSearchParams(query),
     headers,
     get rawHeaders() {

@@ -1,6 +1,7 @@
 /** Values as Go's standard library prints them. */
 import { parseDuration } from "../../../api/kinds/time.js";
 import { withSortedKeys } from "../../../api/machinery/sorted-keys.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import type { Stat } from "../../files/node.js";
 import { formatMode } from "../../lib/text/modes.js";
 
@@ -21,13 +22,7 @@ export function formatGoMode(stat: Stat): string {
 }
 
 /** Parses a duration into milliseconds like Go's time.ParseDuration. Returns undefined if it is invalid. */
-export function readDuration(text: string): number | undefined {
-  try {
-    return parseDuration(text);
-  } catch {
-    return undefined;
-  }
-}
+export const readDuration = (text: string): number | undefined => unlessThrows(() => parseDuration(text));
 
 const toUnicodeEscape = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
 

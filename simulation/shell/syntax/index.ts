@@ -1,4 +1,6 @@
 /** The shell's parser, for code that looks at a script without running it. */
+
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import { ShellParser } from "./parser.js";
 import type { CommandList } from "./tree.js";
 
@@ -9,13 +11,8 @@ const MAX_SCRIPT_LENGTH = 20_000;
 /** Caches the last script, because all pods of a workload share it. */
 let last: { readonly text: string; readonly isBash: boolean; readonly script: CommandList | undefined } | undefined;
 
-function parse(text: string, isBash: boolean): CommandList | undefined {
-  try {
-    return new ShellParser(text, { dialect: isBash ? "bash" : "ash" }).parseAll();
-  } catch {
-    return undefined;
-  }
-}
+const parse = (text: string, isBash: boolean): CommandList | undefined =>
+  unlessThrows(() => new ShellParser(text, { dialect: isBash ? "bash" : "ash" }).parseAll());
 
 /** Parses a script. Returns undefined if it has a syntax error or is too long. */
 export function parseScript(text: string, isBash: boolean): CommandList | undefined {

@@ -4,19 +4,15 @@
  */
 import { X509Certificate } from "node:crypto";
 import { type FieldError, forbidden, invalid, notSupportedText, required } from "../../../machinery/field.js";
+import { unlessThrows } from "../../../machinery/unless-throws.js";
 import { pemBlocks } from "../../certificates/pem.js";
 import type { CustomResourceConversion } from "../../schema/api/apiextensions.v1.js";
 import { validateReviewVersions, validateWebhookClient } from "../../validation/webhook.js";
 
 const STRATEGIES = ["None", "Webhook"];
 
-function isParsableCertificate(bytes: Uint8Array): boolean {
-  try {
-    return Boolean(new X509Certificate(bytes));
-  } catch {
-    return false;
-  }
-}
+const isParsableCertificate = (bytes: Uint8Array): boolean =>
+  unlessThrows(() => Boolean(new X509Certificate(bytes))) ?? false;
 
 /** Returns an error message if a CA bundle is present but unusable. Source: client-go transport rootCertPool. */
 export function validateCABundle(bundle: string | undefined): string | undefined {

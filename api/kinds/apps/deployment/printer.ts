@@ -1,5 +1,6 @@
 /** Source: pkg/printers/internalversion printDeployment. */
 
+import { unlessThrows } from "../../../machinery/unless-throws.js";
 import { templateCells } from "../../core/podtemplate/workload.js";
 import { labelSelectorAsSelector } from "../../labels.js";
 import { AGE_COLUMN, CONTAINERS_COLUMN, column, IMAGES_COLUMN, objectPrinter } from "../../printing.js";
@@ -13,13 +14,8 @@ const SELECTOR =
   "Label selector for pods. Existing ReplicaSets whose pods are selected by this will be the ones affected by this deployment. It must match the pod template's labels.";
 
 /** Formats a Deployment's selector. Unlike for other workloads, an empty selector prints as "". */
-function selectorText(selector: LabelSelector | undefined): string {
-  try {
-    return labelSelectorAsSelector(selector).toString();
-  } catch {
-    return "<invalid>";
-  }
-}
+const selectorText = (selector: LabelSelector | undefined): string =>
+  unlessThrows(() => labelSelectorAsSelector(selector).toString()) ?? "<invalid>";
 
 export const deploymentPrinter = objectPrinter<Deployment>(
   [

@@ -3,7 +3,7 @@
  * service account token volume.
  */
 import { cloneJson } from "../../../machinery/exact.js";
-import { sameJson } from "../../go-fmt.js";
+import { countDefinedKeys, sameJson } from "../../go-fmt.js";
 import type { Pod } from "../../schema/api/core.v1.js";
 
 /** A small cache is enough, because pods from one template usually arrive consecutively. */
@@ -31,14 +31,6 @@ function cacheKey({ metadata, spec }: Pod): CachedSpec | undefined {
   return { spec, tokenVolumeName: volumes?.find(({ name }) => TOKEN_VOLUME.test(name))?.name };
 }
 
-function countDefinedFields(object: Record<string, unknown>): number {
-  let count = 0;
-  for (const key in object) {
-    if (object[key] !== undefined) count++;
-  }
-  return count;
-}
-
 /** Deep equality that treats `tokenA` in `a` as equal to `tokenB` in `b`. */
 function equalIgnoringToken(a: unknown, b: unknown, tokenA: string, tokenB: string): boolean {
   if (a === tokenA || b === tokenB) return a === tokenA && b === tokenB;
@@ -57,7 +49,7 @@ function equalIgnoringToken(a: unknown, b: unknown, tokenA: string, tokenB: stri
     if (!equalIgnoringToken(left[key], right[key], tokenA, tokenB)) return false;
     leftFieldCount++;
   }
-  return leftFieldCount === countDefinedFields(right);
+  return leftFieldCount === countDefinedKeys(right);
 }
 
 const sameSpec = (a: CachedSpec, b: CachedSpec): boolean =>

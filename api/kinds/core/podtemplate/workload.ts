@@ -4,6 +4,7 @@
  */
 import { type FieldError, forbidden, invalid, notSupported } from "../../../machinery/field.js";
 import { isDNS1123Label } from "../../../machinery/names.js";
+import { unlessThrows } from "../../../machinery/unless-throws.js";
 import type { Kind } from "../../kind.js";
 import { labelSelectorAsSelector, type Selector } from "../../labels.js";
 import type { ApiObject } from "../../object.js";
@@ -46,13 +47,8 @@ export const workloadStrategy = <T extends TemplateOwner>(
 });
 
 /** Compiles a selector, or returns undefined if it is malformed. A missing selector matches nothing. */
-export function compileSelector(selector: LabelSelector | undefined): Selector | undefined {
-  try {
-    return labelSelectorAsSelector(selector);
-  } catch {
-    return undefined;
-  }
-}
+export const compileSelector = (selector: LabelSelector | undefined): Selector | undefined =>
+  unlessThrows(() => labelSelectorAsSelector(selector));
 
 /** Rejects a change of the selector, which decides which pods belong to the workload. */
 export const validateImmutableSelector = (object: TemplateOwner, old: TemplateOwner): FieldError[] =>

@@ -2,7 +2,7 @@
  * Names of field managers. Source: endpoints/handlers/create.go prefixFromUserAgent, apis/meta/v1/validation
  * ValidateFieldManager.
  */
-import { type FieldError, invalid, isPrintable, tooLong } from "../../../../api/machinery/field.js";
+import { isPrintable } from "../../../../api/machinery/field.js";
 
 /** The maximum length of a manager's name, in bytes. */
 const FIELD_MANAGER_MAX_LENGTH = 128;
@@ -24,19 +24,4 @@ export function defaultManager(userAgent: string): string {
     result += char;
   }
   return result;
-}
-
-/** Validates a field manager name, reporting errors at `path`. */
-export function validateFieldManager(name: string, path = "fieldManager"): FieldError[] {
-  const errors: FieldError[] = [];
-  if (Buffer.byteLength(name) > FIELD_MANAGER_MAX_LENGTH) errors.push(tooLong(path, FIELD_MANAGER_MAX_LENGTH));
-  let position = 0;
-  for (const char of name) {
-    if (!isPrintable(char)) {
-      const code = (char.codePointAt(0) as number).toString(16).toUpperCase().padStart(4, "0");
-      errors.push(invalid(path, name, `invalid character U+${code} (at position ${position})`));
-    }
-    position += Buffer.byteLength(char);
-  }
-  return errors;
 }

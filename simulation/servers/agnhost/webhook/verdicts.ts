@@ -1,11 +1,7 @@
 /** The decisions of agnhost's webhook. Source: the files of test/images/agnhost/webhook. */
-import type { ConfigMap, Pod } from "../../../../api/kinds/schema/api/core.v1.js";
 
-interface GroupVersionResource {
-  readonly group: string;
-  readonly version: string;
-  readonly resource: string;
-}
+import { type ResourceRef } from "../../../../api/kinds/resources.js";
+import type { ConfigMap, Pod } from "../../../../api/kinds/schema/api/core.v1.js";
 
 /** The fields of a pod, ConfigMap or custom resource that the webhooks read. */
 type ReviewedObject = ConfigMap & Partial<Pick<Pod, "spec">>;
@@ -13,7 +9,7 @@ type ContainerList = "containers" | "initContainers";
 
 export interface AdmissionRequest {
   readonly uid: string;
-  readonly resource: GroupVersionResource;
+  readonly resource: ResourceRef;
   readonly subResource?: string;
   readonly name?: string;
   readonly operation: string;
@@ -66,8 +62,7 @@ const sidecarPatch = (image: string): string =>
 const isCoreResource = ({ resource: { group, version, resource } }: AdmissionRequest, wanted: string): boolean =>
   group === "" && version === "v1" && resource === wanted;
 /** Formats like Go's `%v`. */
-const formatResource = ({ group, version, resource }: GroupVersionResource): string =>
-  `{${group} ${version} ${resource}}`;
+const formatResource = ({ group, version, resource }: ResourceRef): string => `{${group} ${version} ${resource}}`;
 /** The pods resource, as `formatResource` prints it. */
 const PODS = "{ v1 pods}";
 const EMPTY_OBJECT_ERROR = "unexpected end of JSON input";

@@ -3,11 +3,12 @@ import { toStructural } from "../../../../api/kinds/apiextensions/structural.js"
 import type { KubeObject, ManagedFieldsEntry } from "../../../../api/kinds/object.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 import { builtInSchema, type CustomSchema } from "../../../../api/kinds/schema/schema.js";
+import { validateFieldManager } from "../../../../api/kinds/validation/metadata.js";
 import { ApiError } from "../../../../server/errors.js";
 import { apply, type ServerSideApplyResult } from "../../../../server/pipeline/patch/apply/apply.js";
 import { getMergeType } from "../../../../server/pipeline/patch/apply/from-schema.js";
 import { ignoreTimestamps, updateManagedFields } from "../../../../server/pipeline/patch/apply/managers.js";
-import { defaultManager, validateFieldManager } from "../../../../server/pipeline/patch/apply/names.js";
+import { defaultManager } from "../../../../server/pipeline/patch/apply/names.js";
 import { fromScaleManagedFields, toScaleManagedFields } from "../../../../server/pipeline/patch/apply/scale.js";
 import type { Fixture } from "../../../support/fixture.js";
 
@@ -608,10 +609,10 @@ describe("managedFields: scale and names", () => {
     expect(defaultManager("a\u0007b é/1")).toBe("ab é");
     expect(defaultManager(`${"x".repeat(127)}éy/1`)).toBe("x".repeat(127));
     expect(defaultManager("")).toBe("");
-    expect(validateFieldManager("x".repeat(129)).map((e) => e.message)).toEqual([
+    expect(validateFieldManager("x".repeat(129), "fieldManager").map((e) => e.message)).toEqual([
       "Too long: may not be more than 128 bytes",
     ]);
-    expect(validateFieldManager("é\n").map((e) => e.message)).toEqual([
+    expect(validateFieldManager("é\n", "fieldManager").map((e) => e.message)).toEqual([
       'Invalid value: "é\\n": invalid character U+000A (at position 2)',
     ]);
   });
