@@ -5,7 +5,7 @@ import path from "node:path";
 import { unlessThrows } from "../api/machinery/unless-throws.js";
 
 /** Returns the user's home folder. A user without HOME or an account, as in some containers, gets one that is missing. */
-export const homeFolder = (): string => unlessThrows(() => homedir()) ?? "/nonexistent";
+export const homeFolder = (): string => unlessThrows(homedir) ?? "/nonexistent";
 
 export function isProcessRunning(pid: number | undefined): boolean {
   try {

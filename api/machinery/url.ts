@@ -141,4 +141,4 @@ export const escapedPath = ({ path, rawPath }: GoURL): string =>
   VALID_ENCODED_PATH.test(rawPath) || path === "*" ? rawPath : escapePath(path);
 
 /** Decodes percent escapes, or returns the text unchanged if one is invalid. */
-export const percentDecode = (text: string): string => unlessThrows(() => decodeURIComponent(text)) ?? text;
+export const decodeIfValid = (text: string): string => unlessThrows(() => decodeURIComponent(text)) ?? text;

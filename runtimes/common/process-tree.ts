@@ -36,7 +36,7 @@ const toHostProcess = ([pid, state, parent, group]: readonly string[]): HostProc
   group: Number(group),
 });
 
-const unlessGone = <T>(read: () => T[]): T[] => unlessThrows(() => read()) ?? [];
+const unlessGone = <T>(read: () => T[]): T[] => unlessThrows(read) ?? [];
 
 /** Omits the second field, which is the command's name in parentheses and may contain anything. Source: proc(5). */
 const readStatFields = (folder: string): string[] =>

@@ -1,6 +1,6 @@
 import { FieldSelectorError, parseFieldSelector } from "../../api/kinds/fields.js";
 import { nameIsPathSegment } from "../../api/machinery/names.js";
-import { percentDecode } from "../../api/machinery/url.js";
+import { decodeIfValid } from "../../api/machinery/url.js";
 import { booleanParameter } from "../transport/query-parameters.js";
 import { type ApiRequest, type ParsedPath, VERB_BY_METHOD } from "../transport/request-info.js";
 import type { MaybePromise } from "./authenticator.js";
@@ -21,7 +21,7 @@ export function getAuthorizerAttributes(
   parsed: ParsedPath,
   query: URLSearchParams,
 ): AuthorizationAttributes {
-  if (parsed.type === "other") return { user, verb: method.toLowerCase(), path: percentDecode(pathname) };
+  if (parsed.type === "other") return { user, verb: method.toLowerCase(), path: decodeIfValid(pathname) };
   const { group, resource, subresource, isLegacyWatch } = parsed.path;
   let { name, namespace } = parsed.path;
   // A request for a Namespace is scoped to that namespace, so a Role there can authorize it.

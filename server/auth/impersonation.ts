@@ -8,7 +8,7 @@
 import { aggregateMessages } from "../../api/kinds/go-fmt.js";
 import { quote } from "../../api/machinery/field.js";
 import { isDNS1123Label, isDNS1123Subdomain, isDomainPrefixedPath } from "../../api/machinery/names.js";
-import { percentDecode } from "../../api/machinery/url.js";
+import { decodeIfValid } from "../../api/machinery/url.js";
 import { ApiError, badRequest } from "../errors.js";
 import {
   type AuthorizationAttributes,
@@ -46,7 +46,7 @@ function parseExtraHeaders(rawHeaders: readonly string[]): UserExtra | undefined
   for (let i = 0; i < rawHeaders.length; i += 2) {
     const header = rawHeaders[i].toLowerCase();
     if (!header.startsWith(EXTRA_HEADER)) continue;
-    const key = percentDecode(header.slice(EXTRA_HEADER.length));
+    const key = decodeIfValid(header.slice(EXTRA_HEADER.length));
     const existingValues = extraByKey.get(key);
     if (existingValues) existingValues.push(rawHeaders[i + 1]);
     else extraByKey.set(key, [rawHeaders[i + 1]]);

@@ -1,7 +1,7 @@
 /** Connections through a proxy. Source: Go's net/http Transport.dialConn. */
 import { STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
-import { percentDecode } from "../../api/machinery/url.js";
+import { decodeIfValid } from "../../api/machinery/url.js";
 import { ProxyResponseReader } from "./reader.js";
 import { type EgressTarget, type FindProxy, proxyFromEnvironment } from "./rules.js";
 import { socksHandshake } from "./socks.js";
@@ -42,7 +42,7 @@ export const isForwarded = (proxy: URL | undefined, { protocol }: Pick<EgressTar
 /** Builds the header that authenticates mockube to a proxy. */
 export function proxyHeaders({ username, password }: URL): { "proxy-authorization"?: string } {
   if (username === "" && password === "") return {};
-  const credentials = `${percentDecode(username)}:${percentDecode(password)}`;
+  const credentials = `${decodeIfValid(username)}:${decodeIfValid(password)}`;
   return { "proxy-authorization": `Basic ${Buffer.from(credentials).toString("base64")}` };
 }
 
@@ -71,7 +71,7 @@ export async function connectThrough(
   const reader = new ProxyResponseReader(socket, RESPONSE_TIMEOUT_MS);
   try {
     if (isSocks(proxy)) {
-      const credentials = username ? { name: percentDecode(username), password: percentDecode(password) } : undefined;
+      const credentials = username ? { name: decodeIfValid(username), password: decodeIfValid(password) } : undefined;
       await socksHandshake(socket, reader, target, credentials).catch((error: Error) => {
         throw new Error(`socks connect tcp ${hostPort(proxyEndpoint)}->${hostPort(target)}: ${error.message}`);
       });

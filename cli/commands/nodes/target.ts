@@ -48,7 +48,7 @@ export async function confirmRealNodes(
 export async function removeNodes({ request, nodes }: NodesTarget): Promise<number> {
   const [{ isSimulated }, { forEachConcurrently }] = await Promise.all([
     import("../../../cluster/remote-nodes/simulated.js"),
-    import("../../../client/helpers/concurrently.js"),
+    import("../../../api/machinery/concurrently.js"),
   ]);
   const simulated = nodes.filter(isSimulated);
   await forEachConcurrently(simulated, async ({ metadata }) => {

@@ -10,7 +10,7 @@ import type { Duplex } from "node:stream";
 import { H2cDecliningRequest } from "../../../api/http/h2c.js";
 import { UnsendableError } from "../../../api/http/headers.js";
 import { writeResponseHead } from "../../../api/http/outgoing.js";
-import { percentDecode } from "../../../api/machinery/url.js";
+import { decodeIfValid } from "../../../api/machinery/url.js";
 import { ProcessEnded, SystemError } from "../../errors.js";
 import { createTlsAcceptor, peerCertificatesOf, type TlsIdentity } from "../../kernel/network/secure.js";
 import type { Process } from "../../kernel/program.js";
@@ -85,7 +85,7 @@ function toWebRequest(message: IncomingMessage, body: Buffer): WebRequest {
   return {
     method,
     target: url,
-    path: percentDecode(path),
+    path: decodeIfValid(path),
     query: new URLSearchParams(query),
     headers,
     get rawHeaders() {
