@@ -18,8 +18,7 @@ import type { Pace } from "./pod/pace.js";
 import type { PodRecord } from "./pod/records.js";
 import type { Checkpoint, ContainersCheckpoint } from "./restore/checkpoint.js";
 import type { RestoreStage } from "./restore/simulated/index.js";
-import type { ServingRecord } from "./restore/simulated/serving.js";
-import { recordServing } from "./restore/simulated/serving.js";
+import { recordServing, type ServingRecord } from "./restore/simulated/serving.js";
 
 export { defaultNodes, type NodePool, poolNodes } from "./node/pools.js";
 export type { ContainerMode } from "./placeholder/annotations.js";

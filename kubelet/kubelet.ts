@@ -11,7 +11,6 @@ import {
   type Node,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
-  type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
@@ -72,7 +71,7 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "programRun
 
 /** Creates the informers and lookups that the kubelet's managers share. */
 function createCaches({ informers }: ControllerContext) {
-  const pods = informers.informer<Pod>(PODS);
+  const pods = informers.informer(PODS);
   const [configMaps, secrets] = ["configmaps", "secrets"].map((resource) =>
     informers.informer<ConfigObject>({ group: "", version: "v1", resource }),
   );
@@ -83,9 +82,9 @@ function createCaches({ informers }: ControllerContext) {
   return {
     pods,
     podsOn: indexByNode(pods),
-    nodes: informers.informer<Node>(NODES),
-    claims: informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS),
-    persistentVolumes: informers.informer<PersistentVolume>(PERSISTENT_VOLUMES),
+    nodes: informers.informer(NODES),
+    claims: informers.informer(PERSISTENT_VOLUME_CLAIMS),
+    persistentVolumes: informers.informer(PERSISTENT_VOLUMES),
     configMaps,
     secrets,
     lookup,
@@ -245,7 +244,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     allocate: (pod) => allocations.resize(pod, nodes.get("", pod.spec.nodeName ?? "") as Node),
   });
 
-  const deviceClaims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
+  const deviceClaims = ctx.informers.informer(RESOURCE_CLAIMS);
   const statuses = createStatusManager({
     client: (node) => clients.getOrCreate(node).pods,
     hostIP: network.nodeIP,
@@ -392,7 +391,7 @@ function watchClaims(ctx: ControllerContext, caches: KubeletCaches, { workers }:
   };
   return [
     caches.claims.handle({ canWait: true, add: onVolumeClaim, update: onVolumeClaim }),
-    ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS).handle({ update: onResourceClaim }),
+    ctx.informers.informer(RESOURCE_CLAIMS).handle({ update: onResourceClaim }),
   ];
 }
 

@@ -3,8 +3,7 @@
 import type { Comprehension, Expr } from "./ast.js";
 import type { Overload } from "./declarations.js";
 import { type CelSource, MAX_REPORTED_ERRORS } from "./source.js";
-import type { Declarations } from "./symbols.js";
-import { availableOverloads, globalType, undeclaredMessage } from "./symbols.js";
+import { availableOverloads, type Declarations, globalType, undeclaredMessage } from "./symbols.js";
 import {
   BOOL,
   type CelType,

@@ -1,7 +1,6 @@
 import type { FieldError } from "../machinery/field.js";
 import type { ApiObject } from "./object.js";
-import type { Features, Release } from "./releases/index.js";
-import { DEFAULT_RELEASE } from "./releases/index.js";
+import { DEFAULT_RELEASE, type Features, type Release } from "./releases/index.js";
 import type { TypedResource } from "./resources.js";
 import type { KindSchema } from "./schema/schema.js";
 

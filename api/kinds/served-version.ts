@@ -1,7 +1,6 @@
 /** Additional served versions of a built-in kind, which convert to and from its storage version. */
 import type { Kind, PrepareContext, StoredAs, ViewSubresource } from "./kind.js";
-import type { ApiObject } from "./object.js";
-import { overwriteObject } from "./object.js";
+import { type ApiObject, overwriteObject } from "./object.js";
 
 /** The fields that an additional served version overrides. It inherits the rest from the storage version. */
 type VersionOverrides = Pick<Kind, "group" | "version" | "schema"> &

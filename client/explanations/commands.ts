@@ -6,8 +6,7 @@
 import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { singleQuote } from "../../api/machinery/single-quote.js";
 import { quoteForWindows } from "../../host/processes/windows-quote.js";
-import type { NamedObject } from "./phrase.js";
-import { type Phrase, say, verbatim, withEffect } from "./phrase.js";
+import { type NamedObject, type Phrase, say, verbatim, withEffect } from "./phrase.js";
 
 /** A shell expands a tilde only at the start of a word. */
 export const shellQuote = (word: string): string => (/^(?!~)[\w./:=@%+,~-]+$/.test(word) ? word : singleQuote(word));

@@ -8,8 +8,7 @@ import type { Informer } from "../client.js";
 import type { Clock } from "../component/types.js";
 import { CollectedObjects } from "./collected-objects.js";
 import { EventDetails } from "./event-details.js";
-import type { NamedObject } from "./phrase.js";
-import { type Fix, type Phrase, phraseValuesEqual } from "./phrase.js";
+import { type Fix, type NamedObject, type Phrase, phraseValuesEqual } from "./phrase.js";
 import type { RefusalSources } from "./refusals.js";
 
 /** Refers to an object. It needs the kind, because objects from informers may have no `kind` field. */

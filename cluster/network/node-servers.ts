@@ -8,9 +8,7 @@ import {
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   type PersistentVolume,
-  type PersistentVolumeClaim,
   PODS,
-  type Pod,
 } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import { indexByNode } from "../../client/helpers/pod-util.js";
@@ -39,14 +37,12 @@ export function createNodeServers(
   options: KubeletServerOptions,
   { volumeUsedBytes, ...sharedHost }: NodeHost,
 ): NodeServers {
-  const nodes = (): readonly Node[] => informers().informer<Node>(NODES).list();
+  const nodes = (): readonly Node[] => informers().informer(NODES).list();
   const volumeUsageOn =
     (node: string): KubeletHost["volumeUsage"] =>
     (namespace, claim) => {
-      const name =
-        informers().informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS).get(namespace, claim)?.spec?.volumeName ??
-        "";
-      const volume = informers().informer<PersistentVolume>(PERSISTENT_VOLUMES).get("", name);
+      const name = informers().informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, claim)?.spec?.volumeName ?? "";
+      const volume = informers().informer(PERSISTENT_VOLUMES).get("", name);
       const capacity = volume?.spec.capacity?.storage;
       const used = volume && volumeUsedBytes(volume, node);
       return capacity && used !== undefined ? { capacity: quantityValue(String(capacity)), used } : undefined;
@@ -55,8 +51,8 @@ export function createNodeServers(
   /** The servers by the names of their nodes. Each is created with its first connection. */
   const servers = new Map<string, KubeletServer>();
   const buildKubeletHost = (name: string): KubeletHost | undefined => {
-    const node = informers().informer<Node>(NODES).get("", name);
-    const podsOnNode = indexByNode(informers().informer<Pod>(PODS));
+    const node = informers().informer(NODES).get("", name);
+    const podsOnNode = indexByNode(informers().informer(PODS));
     if (!node) {
       // The node was deleted, so its server is no longer needed.
       servers.delete(name);

@@ -1,6 +1,5 @@
 import { connect } from "node:net";
 import { pipeline } from "node:stream";
-import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { InProcessListener } from "../network/pod-network.js";
@@ -12,7 +11,7 @@ export interface ApiEndpoints {
 }
 
 export function apiEndpoints(informers: Informers): ApiEndpoints | undefined {
-  const slice = informers.informer<EndpointSlice>(ENDPOINT_SLICES).get("default", "kubernetes");
+  const slice = informers.informer(ENDPOINT_SLICES).get("default", "kubernetes");
   const port = slice?.ports?.[0]?.port;
   if (port === undefined) return undefined;
   const listedAddresses = (slice?.endpoints ?? []).flatMap(({ addresses }) => addresses ?? []);

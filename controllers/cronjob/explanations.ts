@@ -2,8 +2,7 @@
 import type { CronJob } from "../../client/api.js";
 import { clusterCommandLine, kubectlPatch } from "../../client/explanations/commands.js";
 import type { DecisionStatement } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, say, verbatim } from "../../client/explanations/phrase.js";
+import { advise, type NamedObject, say, verbatim } from "../../client/explanations/phrase.js";
 import { explainRejectedWrite } from "../runtime/explanations.js";
 
 /**

@@ -3,8 +3,7 @@ import { conditionOf } from "../../api/kinds/apiextensions/definition/conditions
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiextensions.v1.js";
 import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { say, verbatim } from "../../client/explanations/phrase.js";
+import { type NamedObject, say, verbatim } from "../../client/explanations/phrase.js";
 import { explainBlockedDeletion, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 
 const describeObject = ({ kind, name, namespace }: NamedObject): string =>

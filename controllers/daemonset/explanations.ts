@@ -1,8 +1,7 @@
 /** Explains to `mockube why` what a DaemonSet is waiting for. */
 import type { DaemonSet, Pod } from "../../client/api.js";
 import type { DecisionStatement } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, deletingPods, say } from "../../client/explanations/phrase.js";
+import { advise, deletingPods, type NamedObject, say } from "../../client/explanations/phrase.js";
 import { isPodAvailable } from "../../client/helpers/pod-util.js";
 import { explainRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 

@@ -2,8 +2,7 @@
 import type { Deployment, ReplicaSet } from "../../client/api.js";
 import { kubectl } from "../../client/explanations/commands.js";
 import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, type Phrase, say } from "../../client/explanations/phrase.js";
+import { advise, type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import { explainRejectedWrite } from "../runtime/explanations.js";
 import { allSets, type DeploymentReplicaSets } from "./plan.js";
 import {

@@ -4,8 +4,7 @@
  */
 
 import type { Release } from "../../api/kinds/releases/types.js";
-import type { Deployment, ReplicaSet } from "../../client/api.js";
-import { withGvk } from "../../client/api.js";
+import { type Deployment, type ReplicaSet, withGvk } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
 import type { EventRecorder } from "../../client/component/types.js";
 import { controllerRef } from "../../client/helpers/pod-template.js";

@@ -5,12 +5,7 @@ import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { controllerClient } from "../../client/controller/context.js";
 import type { ControllerContext, RunningController } from "../../client/controller/types.js";
-import {
-  RESOURCE_CLAIMS,
-  RESOURCE_SLICES,
-  type ResourceClaim,
-  type ResourceSlice,
-} from "../../client/helpers/resource-claims.js";
+import { RESOURCE_CLAIMS, RESOURCE_SLICES, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { ruleSelects } from "../runtime/device-taint-rules.js";
@@ -45,8 +40,8 @@ export function trackTaintRules(
   const client = controllerClient(ctx.client, controllerName).resource(DEVICE_TAINT_RULES);
   const rules = ctx.informers.informer(DEVICE_TAINT_RULES);
   const pods = ctx.informers.informer(PODS);
-  const claims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
-  const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
+  const claims = ctx.informers.informer(RESOURCE_CLAIMS);
+  const slices = ctx.informers.informer(RESOURCE_SLICES);
   /** The number of pods that each rule has evicted. */
   const evictionsByRuleUid = new Map<string | undefined, number>();
 

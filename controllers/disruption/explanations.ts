@@ -1,8 +1,7 @@
 /** Explains, for `mockube why`, a PodDisruptionBudget that allows no evictions. */
 import type { PodDisruptionBudget } from "../../client/api.js";
 import type { DecisionStatement } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { say, verbatim } from "../../client/explanations/phrase.js";
+import { type NamedObject, say, verbatim } from "../../client/explanations/phrase.js";
 
 export function explainBudget({ metadata, spec, status }: PodDisruptionBudget): DecisionStatement[] {
   if (!status || (status.disruptionsAllowed ?? 0) > 0 || metadata.deletionTimestamp) return [];

@@ -5,8 +5,7 @@
 
 import { groupOf, referenceNamesOf } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
-import type { TypedResource } from "../../client/api.js";
-import { DEPLOYMENTS, type OwnerReference, type Pod, REPLICA_SETS } from "../../client/api.js";
+import { DEPLOYMENTS, type OwnerReference, type Pod, REPLICA_SETS, type TypedResource } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";

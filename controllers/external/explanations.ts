@@ -4,8 +4,7 @@ import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Ingress } from "../../api/kinds/schema/api/networking.v1.js";
 import { kubectlPatch } from "../../client/explanations/commands.js";
 import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, type Fix, say, verbatim } from "../../client/explanations/phrase.js";
+import { advise, type Fix, type NamedObject, say, verbatim } from "../../client/explanations/phrase.js";
 import { USAGE } from "../../client/explanations/usage.js";
 
 const NO_ADDRESS_STATE = say`has no external address`;

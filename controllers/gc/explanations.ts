@@ -2,8 +2,7 @@
 
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { DecisionStatement } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { say } from "../../client/explanations/phrase.js";
+import { type NamedObject, say } from "../../client/explanations/phrase.js";
 import { formatNameList, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 import { FOREGROUND_FINALIZER, ORPHAN_FINALIZER } from "./plan.js";
 

@@ -1,8 +1,7 @@
 /** Explains, for `mockube why`, an autoscaler that does not scale. */
 import { clusterCommandLine } from "../../client/explanations/commands.js";
 import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { say, verbatim } from "../../client/explanations/phrase.js";
+import { type NamedObject, say, verbatim } from "../../client/explanations/phrase.js";
 import type { Autoscaler } from "./plan.js";
 
 type AutoscalerBlocker = Omit<DecisionStatement, "about" | "state">;

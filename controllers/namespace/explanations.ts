@@ -1,6 +1,5 @@
 import type { DecisionStatement } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { say, verbatim } from "../../client/explanations/phrase.js";
+import { type NamedObject, say, verbatim } from "../../client/explanations/phrase.js";
 import { explainBlockedDeletion, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 
 const nameOf = ({ kind, name }: NamedObject): string => `${kind.toLowerCase()} ${name}`;

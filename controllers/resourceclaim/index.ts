@@ -10,7 +10,6 @@ import {
   RESOURCE_CLAIM_TEMPLATES,
   RESOURCE_CLAIMS,
   type ResourceClaim,
-  type ResourceClaimTemplate,
   usesClaims,
 } from "../../client/helpers/resource-claims.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
@@ -25,8 +24,8 @@ export const resourceClaimController: Controller = {
   name: "resource-claim-controller",
   start(ctx) {
     const pods = ctx.informers.informer(PODS);
-    const claims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
-    const templates = ctx.informers.informer<ResourceClaimTemplate>(RESOURCE_CLAIM_TEMPLATES);
+    const claims = ctx.informers.informer(RESOURCE_CLAIMS);
+    const templates = ctx.informers.informer(RESOURCE_CLAIM_TEMPLATES);
     addClaimIndex(pods);
     claims.addIndex(CLAIMS_BY_POD_INDEX, (claim) => {
       const owner = controllerOf(claim);

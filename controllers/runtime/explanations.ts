@@ -3,8 +3,7 @@
 import type { Pod } from "../../client/api.js";
 import { errorMessage, isAlreadyExists, isConflict, isOverloaded } from "../../client/errors.js";
 import { type DecisionStatement, podRef } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
+import { type NamedObject, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { withoutDumps } from "../../client/helpers/error-text.js";
 import { isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
 

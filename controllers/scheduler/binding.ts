@@ -9,7 +9,7 @@ import type { Timer } from "../../client/component/types.js";
 import type { ControllerContext } from "../../client/controller/types.js";
 import { errorMessage } from "../../client/errors.js";
 import type { EventSeriesRecorder } from "../../client/events/series.js";
-import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
+import { RESOURCE_CLAIMS } from "../../client/helpers/resource-claims.js";
 import {
   annotation,
   keyOf,
@@ -27,8 +27,7 @@ import { createWriter, type VolumeWriter } from "../volume/write.js";
 import type { SchedulingChoice } from "./filters.js";
 import { claimReadiness, hasBindingConditions, READY_WITHIN_MS } from "./readiness.js";
 import { DeviceReservations } from "./reservations.js";
-import type { VolumeChoice } from "./volumes.js";
-import { isFullyBound } from "./volumes.js";
+import { isFullyBound, type VolumeChoice } from "./volumes.js";
 
 /** The default bind timeout of the VolumeBinding plugin. */
 const VOLUME_TIMEOUT = { ms: 600_000, message: "binding volumes: context deadline exceeded" };
@@ -142,7 +141,7 @@ export class BindingCycle {
   private async awaitDevices(pod: Pod, node: string, claimNames: readonly string[]): Promise<void> {
     const { namespace = "", name: podName = "", uid = "" } = pod.metadata;
     const { informers } = this.ctx;
-    const claimOf = (name: string) => informers.informer<ResourceClaim>(RESOURCE_CLAIMS).get(namespace, name);
+    const claimOf = (name: string) => informers.informer(RESOURCE_CLAIMS).get(namespace, name);
     const pendingClaimNames = claimNames.filter((name) => {
       const claim = claimOf(name);
       return claim !== undefined && hasBindingConditions(claim);

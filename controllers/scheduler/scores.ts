@@ -12,8 +12,7 @@ import type { NodeInfo, PodInfo } from "./node-info.js";
 import type { SchedulerResources } from "./resources.js";
 import { scoreSpread } from "./spread-score.js";
 import { scoreStorage } from "./storage-score.js";
-import type { VolumeChoice } from "./volumes.js";
-import { NO_CHOICE } from "./volumes.js";
+import { NO_CHOICE, type VolumeChoice } from "./volumes.js";
 
 interface ScoreInput {
   readonly info: PodInfo;

@@ -3,7 +3,6 @@ import {
   PERSISTENT_VOLUME_CLAIMS,
   type PersistentVolumeClaim,
   PODS,
-  type Pod,
   STATEFUL_SETS,
   type StatefulSet,
 } from "../../client/api.js";
@@ -23,9 +22,9 @@ const NAME = "statefulset-controller";
 export const statefulSetController: Controller = {
   name: NAME,
   start(ctx) {
-    const sets = ctx.informers.informer<StatefulSet>(STATEFUL_SETS);
-    const pods = ctx.informers.informer<Pod>(PODS);
-    const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
+    const sets = ctx.informers.informer(STATEFUL_SETS);
+    const pods = ctx.informers.informer(PODS);
+    const claims = ctx.informers.informer(PERSISTENT_VOLUME_CLAIMS);
     const reconcile = createReconcile(createReconcilerDeps(ctx, NAME, "StatefulSet"));
     const queue = createWorkQueue(ctx, {
       name: "statefulset",

@@ -32,8 +32,7 @@ import {
   startOrdinal,
   storageMatches,
 } from "./identity.js";
-import type { RollingUpdateStep } from "./max-unavailable.js";
-import { planUpdateWithinBudget } from "./max-unavailable.js";
+import { planUpdateWithinBudget, type RollingUpdateStep } from "./max-unavailable.js";
 import { type RecreateStage, usesRecreate } from "./recreate.js";
 import { deletesWhenScaled, isClaimStale, isOwnerUpToDate } from "./retention.js";
 import { countPods, type ReplicaCounts } from "./status.js";

@@ -1,9 +1,7 @@
 import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
 import {
   CONTROLLER_REVISIONS,
-  type ControllerRevision,
   PERSISTENT_VOLUME_CLAIMS,
-  type PersistentVolumeClaim,
   PODS,
   type Pod,
   STATEFUL_SETS,
@@ -32,19 +30,19 @@ import { completeRollingUpdate, isStatusStale, isUpdateComplete, type ReplicaCou
 /** Creates the reconciler, which claims a StatefulSet's pods and revisions, runs the plan, and updates the status. */
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const { features } = deps.release;
-  const sets = deps.informers.informer<StatefulSet>(STATEFUL_SETS);
-  const pods = deps.informers.informer<Pod>(PODS);
-  const claimInformer = deps.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
-  const setClient = deps.client.resource<StatefulSet>(STATEFUL_SETS);
-  const podClient = deps.client.resource<Pod>(PODS);
+  const sets = deps.informers.informer(STATEFUL_SETS);
+  const pods = deps.informers.informer(PODS);
+  const claimInformer = deps.informers.informer(PERSISTENT_VOLUME_CLAIMS);
+  const setClient = deps.client.resource(STATEFUL_SETS);
+  const podClient = deps.client.resource(PODS);
   const history = new RevisionHistory(
-    deps.client.resource<ControllerRevision>(CONTROLLER_REVISIONS),
-    deps.informers.informer<ControllerRevision>(CONTROLLER_REVISIONS),
+    deps.client.resource(CONTROLLER_REVISIONS),
+    deps.informers.informer(CONTROLLER_REVISIONS),
     STATEFUL_SET,
   );
   const effects = new StatefulSetStepRunner({
     pods: podClient,
-    claims: deps.client.resource<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS),
+    claims: deps.client.resource(PERSISTENT_VOLUME_CLAIMS),
     claimInformer,
     recorder: deps.recorder,
   });

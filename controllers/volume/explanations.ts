@@ -4,8 +4,7 @@ import type { Features } from "../../api/kinds/releases/types.js";
 import type { VolumeAttachment } from "../../client/api.js";
 import { command } from "../../client/explanations/commands.js";
 import { type DecisionStatement, podRef, refOf } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, type PhraseValue, say, verbatim } from "../../client/explanations/phrase.js";
+import { advise, type NamedObject, type PhraseValue, say, verbatim } from "../../client/explanations/phrase.js";
 import { USAGE } from "../../client/explanations/usage.js";
 import {
   claimClass,

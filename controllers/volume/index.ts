@@ -23,17 +23,14 @@ import {
   claimKeysOf,
   keyOf,
   NODES,
-  type Node,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   type PersistentVolume,
-  type PersistentVolumeClaim,
   PODS,
   PODS_BY_CLAIM,
-  type Pod,
   type StorageClass,
 } from "./api.js";
-import { BY_VOLUME, VOLUME_ATTACHMENTS, type VolumeAttachment, volumeKeys } from "./attachdetach/api.js";
+import { BY_VOLUME, VOLUME_ATTACHMENTS, volumeKeys } from "./attachdetach/api.js";
 import { waitingKeys } from "./binder/plan.js";
 import { Binder, VOLUMES_BY_CLAIM } from "./binder/reconcile.js";
 import type { ClusterEnvironment } from "./classes.js";
@@ -109,13 +106,13 @@ export const createVolumeController = (options: VolumeOptions): Controller => ({
 
 /** Returns the informers that the volume controllers share, with their indexes added. */
 function createIndexedInformers(ctx: ControllerContext) {
-  const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
-  const volumes = ctx.informers.informer<PersistentVolume>(PERSISTENT_VOLUMES);
+  const claims = ctx.informers.informer(PERSISTENT_VOLUME_CLAIMS);
+  const volumes = ctx.informers.informer(PERSISTENT_VOLUMES);
   const classes = ctx.informers.informer<StorageClass>(CLASSES);
-  const pods = ctx.informers.informer<Pod>(PODS);
-  const nodes = ctx.informers.informer<Node>(NODES);
+  const pods = ctx.informers.informer(PODS);
+  const nodes = ctx.informers.informer(NODES);
   const attributesClasses = ctx.informers.informer<AttributesClass>(ATTRIBUTES_CLASSES);
-  const attachments = ctx.informers.informer<VolumeAttachment>(VOLUME_ATTACHMENTS);
+  const attachments = ctx.informers.informer(VOLUME_ATTACHMENTS);
 
   pods.addIndex(PODS_BY_CLAIM, claimKeysOf);
   attachments.addIndex(BY_VOLUME, volumeKeys);

@@ -22,8 +22,7 @@ export function hasUnmanagedPods(informers: Informers, budget: PodDisruptionBudg
   const isUnmanaged = (pod: Pod): boolean => !controllerOf(pod) && selects(budget, pod.metadata.labels);
   return (
     needsControllerScale(spec) &&
-    listByLabels(informers.informer<Pod>(PODS), metadata.namespace ?? "", spec.selector?.matchLabels, isUnmanaged)
-      .length > 0
+    listByLabels(informers.informer(PODS), metadata.namespace ?? "", spec.selector?.matchLabels, isUnmanaged).length > 0
   );
 }
 
@@ -47,7 +46,7 @@ function findOverlappingBudget(
   budget: RawFinding["object"],
   pods: readonly Pod[],
 ): PodDisruptionBudget | undefined {
-  const budgets = informers.informer<PodDisruptionBudget>(POD_DISRUPTION_BUDGETS);
+  const budgets = informers.informer(POD_DISRUPTION_BUDGETS);
   const budgetsNear = indexBySelector(budgets, ({ spec }) => spec?.selector?.matchLabels);
   return pods
     .flatMap((pod) => budgetsNear(pod).filter((other) => selects(other, pod.metadata.labels)))
@@ -58,7 +57,7 @@ function findOverlappingBudget(
 export const checkDisruptionBudget: CheckRule = ({ informers }, { ref, object }) => {
   const budget = object as PodDisruptionBudget;
   const pods = listByLabels(
-    informers.informer<Pod>(PODS),
+    informers.informer(PODS),
     ref.namespace ?? "",
     budget.spec?.selector?.matchLabels,
     (pod) => isPodActive(pod) && selects(budget, pod.metadata.labels),

@@ -5,8 +5,7 @@ import { isInZone, normalizeZone } from "../corefile/zones.js";
 import { hosts } from "./hosts/serve.js";
 import { parseHostsOptions } from "./hosts/setup.js";
 import type { PluginSetup } from "./plugin.js";
-import type { Registry } from "./registry.js";
-import { PLUGINS } from "./registry.js";
+import { PLUGINS, type Registry } from "./registry.js";
 
 /** Accepts the directive and does nothing. */
 const noopPlugin = async (): Promise<PluginSetup> => () => undefined;

@@ -1,7 +1,6 @@
 import { CorefileError, type ServerBlock } from "../corefile/directive.js";
 import type { DnsPlugin, SetupContext } from "../plugins/plugin.js";
-import type { Registry } from "../plugins/registry.js";
-import { PLUGIN_ORDER, PLUGINS } from "../plugins/registry.js";
+import { PLUGIN_ORDER, PLUGINS, type Registry } from "../plugins/registry.js";
 
 export interface BuiltBlock extends Pick<ServerBlock, "zones" | "passesOn"> {
   /** The block's plugins, in execution order. */

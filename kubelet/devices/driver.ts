@@ -4,12 +4,7 @@ import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { NODES, type Node } from "../../client/api.js";
 import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { ignoreErrors, isAlreadyExists, isForbidden, isNotFound } from "../../client/errors.js";
-import {
-  DEVICE_CLASSES,
-  type DeviceClass,
-  RESOURCE_SLICES,
-  type ResourceSlice,
-} from "../../client/helpers/resource-claims.js";
+import { DEVICE_CLASSES, RESOURCE_SLICES, type ResourceSlice } from "../../client/helpers/resource-claims.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { isOffline } from "../node/status.js";
 import { GPU_CLASS, GPU_DRIVER, gpuSlice, nodeGPUs, sliceName } from "./gpus.js";
@@ -25,12 +20,12 @@ function updatedSlice(current: ResourceSlice, wanted: ResourceSlice): ResourceSl
 
 export function runGPUDriver(ctx: ControllerContext): RunningController {
   const client = ctx.client.as("system:serviceaccount:kube-system:gpu-driver", GPU_DRIVER);
-  const nodes = ctx.informers.informer<Node>(NODES);
-  const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
-  const sliceClient = client.resource<ResourceSlice>(RESOURCE_SLICES);
+  const nodes = ctx.informers.informer(NODES);
+  const slices = ctx.informers.informer(RESOURCE_SLICES);
+  const sliceClient = client.resource(RESOURCE_SLICES);
 
   const ensureClass = async (): Promise<void> => {
-    const classes = client.resource<DeviceClass>(DEVICE_CLASSES);
+    const classes = client.resource(DEVICE_CLASSES);
     const created = await classes.create("", GPU_CLASS).catch(ignoreErrors(isAlreadyExists));
     // No informer watches the class, so confirm that it exists. A remote cluster may allow only its creation.
     if (!created) await classes.get("", GPU_DRIVER).catch(ignoreErrors(isForbidden));

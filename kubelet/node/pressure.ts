@@ -19,7 +19,7 @@ interface Pressure extends RunningController {
  * pkg/kubelet/eviction/eviction_manager.go, nodestatus/setters.go MemoryPressureCondition.
  */
 export function runPressure(ctx: ControllerContext): Pressure {
-  const nodes = ctx.informers.informer<Node>(NODES);
+  const nodes = ctx.informers.informer(NODES);
   /** The time at which each node's memory pressure ends, in epoch milliseconds. */
   const pressureEndByNode = new Map<string, number>();
 
@@ -29,9 +29,7 @@ export function runPressure(ctx: ControllerContext): Pressure {
       hasChanged = isUnderPressure(node) !== hasMemoryPressure;
       return hasChanged ? withPressure(node, hasMemoryPressure, formatTimestamp(ctx.clock.now())) : undefined;
     };
-    await kubeletClientFor(ctx.client, name)
-      .resource<Node>(NODES)
-      .modify("", name, setCondition, { subresource: "status" });
+    await kubeletClientFor(ctx.client, name).resource(NODES).modify("", name, setCondition, { subresource: "status" });
     if (!hasChanged) return;
 
     const reason = hasMemoryPressure ? "NodeHasInsufficientMemory" : "NodeHasSufficientMemory";

@@ -6,13 +6,10 @@
 
 import {
   CSI_DRIVERS,
-  type CSIDriver,
   NODES,
   type Node,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
   PODS,
   type Pod,
 } from "../../client/api.js";
@@ -89,11 +86,11 @@ function withVolumesInUse(node: Node, volumesInUse: string[]): Node {
 
 /** Reports the volumes in use on all nodes. */
 export function runAttachments(ctx: ControllerContext, options: AttachmentsOptions): Attachments {
-  const pods = ctx.informers.informer<Pod>(PODS);
-  const nodes = ctx.informers.informer<Node>(NODES);
-  const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
-  const volumes = ctx.informers.informer<PersistentVolume>(PERSISTENT_VOLUMES);
-  const drivers = ctx.informers.informer<CSIDriver>(CSI_DRIVERS);
+  const pods = ctx.informers.informer(PODS);
+  const nodes = ctx.informers.informer(NODES);
+  const claims = ctx.informers.informer(PERSISTENT_VOLUME_CLAIMS);
+  const volumes = ctx.informers.informer(PERSISTENT_VOLUMES);
+  const drivers = ctx.informers.informer(CSI_DRIVERS);
   const waiters = new AttachmentWaiters((key) => options.wake(key));
   pods.addIndex(BY_NODE, (pod) => (pod.spec?.nodeName && options.claimsOf(pod).length > 0 ? [pod.spec.nodeName] : []));
 
@@ -132,7 +129,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       if (next.join() === reported.join()) return;
 
       try {
-        const nodeClient = options.client(name).resource<Node>(NODES);
+        const nodeClient = options.client(name).resource(NODES);
         await nodeClient.modify("", name, (current) => withVolumesInUse(current, next), { subresource: "status" });
       } catch (error) {
         if (!isNotFound(error)) throw error;

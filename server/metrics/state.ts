@@ -2,8 +2,7 @@
 import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { storagePrefix, storedKind } from "../../api/kinds/kind.js";
-import type { MetricFamily, MetricSample } from "../../api/kinds/prometheus.js";
-import { counter, gauge } from "../../api/kinds/prometheus.js";
+import { counter, gauge, type MetricFamily, type MetricSample } from "../../api/kinds/prometheus.js";
 import type { Store } from "../../storage/store.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import type { PriorityLevel } from "../flowcontrol/level.js";

@@ -4,8 +4,7 @@
  * suffix.
  */
 
-import type { EntryBytes } from "../entries/entry.js";
-import { type PackLocation, StoredEntry } from "../entries/entry.js";
+import { type EntryBytes, type PackLocation, StoredEntry } from "../entries/entry.js";
 import { utf8SortRank } from "../keys.js";
 import type { KeyValue } from "../store.js";
 

@@ -1,7 +1,6 @@
 /** Finds flags that are accepted but have no effect, so that users can be warned. */
 
-import type { GateSettings } from "../../api/kinds/releases/gate-overrides.js";
-import { parseGateSettings, toGateOverrides } from "../../api/kinds/releases/gate-overrides.js";
+import { type GateSettings, parseGateSettings, toGateOverrides } from "../../api/kinds/releases/gate-overrides.js";
 import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
 import { unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
 import { type EnvtestFlags, getAuthorizationModes, getFlagDefaults, getFlagList, getFlagValue } from "./arguments.js";

@@ -1,6 +1,5 @@
 import type { JSONSchemaProps } from "../schema/api/apiextensions.v1.js";
-import type { Structural } from "../schema/schema.js";
-import { memoizePerSchema } from "../schema/schema.js";
+import { memoizePerSchema, type Structural } from "../schema/schema.js";
 
 const NONE: ReadonlyMap<string, Structural> = new Map();
 

@@ -3,8 +3,7 @@
 import { type FieldError, invalid, required } from "../../machinery/field.js";
 import { flagDuplicates } from "../../machinery/lists.js";
 import { isDNS1035Label, isDNS1123Subdomain, isValidPortNum } from "../../machinery/names.js";
-import type { GoURL } from "../../machinery/url.js";
-import { parseURL } from "../../machinery/url.js";
+import { type GoURL, parseURL } from "../../machinery/url.js";
 import { knownReviewVersion, REVIEW_VERSIONS } from "../reviews.js";
 import type { WebhookClientConfig } from "../schema/api/admissionregistration.v1.js";
 import { errorsAt, type FieldReport } from "./field-report.js";

@@ -17,7 +17,6 @@ import {
   migratedDriver,
   NO_PROVISIONER,
   NODES,
-  type Node,
   PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -363,13 +362,13 @@ export class Binder {
     const claim = await this.annotate(planned, HOST_PATH_PLUGIN);
     const name = `pvc-${claim.metadata.uid}`;
     if (this.informers.volumes.get("", name)) return;
-    const hasNode = (node: string): boolean => this.ctx.informers.informer<Node>(NODES).get("", node) !== undefined;
+    const hasNode = (node: string): boolean => this.ctx.informers.informer(NODES).get("", node) !== undefined;
     const refusal = findHostPathRefusal(claim, storageClass, hasNode);
     if (refusal) return this.refuse(claim, refusal);
 
     const volume = hostPathVolume(claim, storageClass, name, await this.directories.create(name));
     try {
-      await this.client.resource<PersistentVolume>(PERSISTENT_VOLUMES).create("", volume);
+      await this.client.resource(PERSISTENT_VOLUMES).create("", volume);
     } catch (error) {
       // The informer may lag, so retry without reporting a failure.
       if (isAlreadyExists(error)) throw error;
@@ -410,7 +409,7 @@ export class Binder {
     try {
       if (hasFinalizer(volume, IN_TREE_FINALIZER))
         await this.writer.updateVolume(volume, (latest) => withoutFinalizer(latest, IN_TREE_FINALIZER));
-      await this.client.resource<PersistentVolume>(PERSISTENT_VOLUMES).delete("", name, { preconditions: { uid } });
+      await this.client.resource(PERSISTENT_VOLUMES).delete("", name, { preconditions: { uid } });
     } catch (error) {
       if (!isNotFound(error)) throw error;
     }

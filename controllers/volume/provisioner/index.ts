@@ -13,7 +13,6 @@ import {
   CLASSES,
   keyOf,
   NODES,
-  type Node,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   type PersistentVolume,
@@ -38,11 +37,11 @@ const RESYNC_DELAY_MS = 1000;
 export const createNodeProvisioner = (drivers: VolumeDriverLookup): Controller => ({
   name: "node-provisioner",
   start(ctx) {
-    const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
-    const volumes = ctx.informers.informer<PersistentVolume>(PERSISTENT_VOLUMES);
+    const claims = ctx.informers.informer(PERSISTENT_VOLUME_CLAIMS);
+    const volumes = ctx.informers.informer(PERSISTENT_VOLUMES);
     const classes = ctx.informers.informer<StorageClass>(CLASSES);
     const attributesClasses = ctx.informers.informer<AttributesClass>(ATTRIBUTES_CLASSES);
-    const nodes = ctx.informers.informer<Node>(NODES);
+    const nodes = ctx.informers.informer(NODES);
     claims.addIndex(CLAIMS_BY_SOURCE, sourceKeys);
     const provisioner = new ExternalProvisioner(ctx, { claims, volumes, classes, attributesClasses, nodes }, drivers);
     const provisionQueue = createWorkQueue(ctx, {

@@ -1,7 +1,6 @@
 import type { ProcessUser } from "../../files/node.js";
 import { findMemberGroups, isGnu, readUsers } from "../../files/users.js";
-import type { Child } from "../../kernel/child.js";
-import { waitForChild } from "../../kernel/child.js";
+import { type Child, waitForChild } from "../../kernel/child.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { CommandError, readOptions } from "../../lib/command-line/options.js";
 

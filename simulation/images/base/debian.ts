@@ -1,5 +1,4 @@
-import type { FolderEntry } from "../../files/layer.js";
-import { file } from "../../files/layer.js";
+import { type FolderEntry, file } from "../../files/layer.js";
 import type { ImageCatalogue } from "../image.js";
 import { createPackageLayer, packageManager } from "./packages.js";
 import { DEBIAN_SKEL } from "./skel.js";

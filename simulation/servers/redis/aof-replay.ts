@@ -7,8 +7,7 @@
 import type { AofReplayer } from "./aof-loader.js";
 import type { CommandHost, RedisCommand } from "./command.js";
 import type { RedisKeyspace } from "./keyspace.js";
-import type { RedisResult } from "./protocol.js";
-import { RedisError } from "./protocol.js";
+import { RedisError, type RedisResult } from "./protocol.js";
 import { RedisSession } from "./session.js";
 import { isUnsimulated } from "./unsimulated.js";
 

@@ -1,8 +1,7 @@
 /** Keeps commands with many arguments or much data from ending the server, or blocking the cluster. */
 import { countWork } from "../../../api/machinery/work.js";
 import type { RedisCall, RedisCommand } from "./command.js";
-import type { RedisResult } from "./protocol.js";
-import { RedisError } from "./protocol.js";
+import { RedisError, type RedisResult } from "./protocol.js";
 
 /** Handlers get their arguments on the stack, which has room for about 100,000. */
 const BATCH_SIZE = 10_000;

@@ -10,8 +10,7 @@ import type { RedisPersistence } from "./persistence.js";
 import { encode, RedisError, RedisReader, type RedisReply, StatusReply } from "./protocol.js";
 import { findFormatError } from "./rdb.js";
 import type { RedisReplicas } from "./replicas.js";
-import type { SessionHost } from "./session.js";
-import { RedisSession } from "./session.js";
+import { RedisSession, type SessionHost } from "./session.js";
 
 /** What a replica's link needs of its server. */
 export interface ReplicationHost extends SessionHost {

@@ -16,8 +16,7 @@ import {
   withDecimalPadding,
   withoutHiddenDigits,
 } from "./coercion.js";
-import type { SqlQuery } from "./context.js";
-import { isSameName, type SqlContext, SqlScope, type SqlSource, type SqlValue } from "./context.js";
+import { isSameName, type SqlContext, type SqlQuery, SqlScope, type SqlSource, type SqlValue } from "./context.js";
 import { fail } from "./errors.js";
 import { parseExpression, precedenceOf, RESERVED } from "./expressions.js";
 import { addDependencies, checkDistinctOrder, checkGrouping, needsTemporaryTable } from "./grouping.js";

@@ -1,8 +1,7 @@
 /** The catalog's description of tables, and how statements name and find them. */
 import { REAL_SERVER_ADVICE } from "../../kernel/unsimulated.js";
 import type { AutoIncrementTarget } from "./auto-increment.js";
-import type { SqlQuery } from "./context.js";
-import { isSameName, type SqlContext, type SqlSource } from "./context.js";
+import { isSameName, type SqlContext, type SqlQuery, type SqlSource } from "./context.js";
 import { fail, failAt } from "./errors.js";
 import { quoteName } from "./tokens.js";
 import type { SqlType } from "./types.js";

@@ -1,8 +1,7 @@
 /** Builtins for the shell's settings and arguments: `set`, `shift`, `getopts`, `umask` and `ulimit`. */
 import { notSimulatedMessage, unsimulatedOrUnknown, warnOfIgnored } from "../../kernel/unsimulated.js";
 import { ShellError } from "../errors.js";
-import type { ShellOption } from "../state/options.js";
-import { OPTIONS_BY_LETTER } from "../state/options.js";
+import { OPTIONS_BY_LETTER, type ShellOption } from "../state/options.js";
 import type { Shell, ShellBuiltin } from "../state/shell.js";
 
 const OPTION_NAMES: readonly ShellOption[] = [

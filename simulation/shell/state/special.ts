@@ -2,8 +2,7 @@
 
 import type { Process } from "../../kernel/program.js";
 import type { Dialect } from "../syntax/dialect.js";
-import type { ShellOption } from "./options.js";
-import { OPTIONS_BY_LETTER } from "./options.js";
+import { OPTIONS_BY_LETTER, type ShellOption } from "./options.js";
 
 /** The parts of a shell's state that these parameters show. */
 interface ShellFacts {

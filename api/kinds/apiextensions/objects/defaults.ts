@@ -1,6 +1,5 @@
 import { cloneJson, setOwnProperty } from "../../../machinery/exact.js";
-import type { Structural } from "../../schema/schema.js";
-import { memoizePerSchema } from "../../schema/schema.js";
+import { memoizePerSchema, type Structural } from "../../schema/schema.js";
 import { hasDefault } from "./prune.js";
 import { hasDefinedKey, isMap, type JsonMap } from "./values.js";
 

@@ -11,8 +11,7 @@ import type { Structural } from "../../schema/schema.js";
 import { validateObjectMeta } from "../../validation/metadata.js";
 import { someNode } from "../structural.js";
 import { printValue } from "./go-text.js";
-import type { ReadMetadata } from "./metadata.js";
-import { validateMetadataTypes } from "./metadata.js";
+import { type ReadMetadata, validateMetadataTypes } from "./metadata.js";
 import { hasDefinedKey, isMap, type JsonMap } from "./values.js";
 
 /** Whether a schema has embedded resources. */

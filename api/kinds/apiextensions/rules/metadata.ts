@@ -1,7 +1,6 @@
 /** The fields that CEL rules can read on every resource, whether or not its schema declares them. */
 
-import type { Structural } from "../../schema/schema.js";
-import { memoizePerSchema } from "../../schema/schema.js";
+import { memoizePerSchema, type Structural } from "../../schema/schema.js";
 
 const createNode = (type: string, properties: Readonly<Record<string, Structural>> = {}): Structural => ({
   props: { type },

@@ -2,8 +2,7 @@
 
 import { emptyStruct } from "../../object.js";
 import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../schema/api/autoscaling.v2.js";
-import type { AutoscalerV1 } from "./convert.js";
-import { cpuUtilizationMetrics, dropRoundTripAnnotations, fromV1, toV1 } from "./convert.js";
+import { type AutoscalerV1, cpuUtilizationMetrics, dropRoundTripAnnotations, fromV1, toV1 } from "./convert.js";
 
 const PERIOD_SECONDS = 15;
 const defaultScaleUp = (): Partial<HPAScalingRules> => ({

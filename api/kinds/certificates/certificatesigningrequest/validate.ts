@@ -24,8 +24,7 @@ import { isPresent, validateEach } from "../../validation/each.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateSignerName } from "../../validation/signer-name.js";
 import { DerReader } from "../der.js";
-import type { PemBlock } from "../pem.js";
-import { pemBlocks } from "../pem.js";
+import { type PemBlock, pemBlocks } from "../pem.js";
 import { CertificateRequestError, checkSignature, parseCertificateRequest } from "../request.js";
 
 /** The valid key usages, sorted as the error message lists them. */

@@ -8,8 +8,7 @@ import { type FieldError, forbidden, invalid, notSupported, required } from "../
 import { goJson } from "../../../machinery/go-json.js";
 import { isDNS1123Subdomain, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Release } from "../../releases/types.js";
-import type { ResourceList } from "../../resource-list.js";
-import { canonicalResourceList, sortedQuantities } from "../../resource-list.js";
+import { canonicalResourceList, type ResourceList, sortedQuantities } from "../../resource-list.js";
 import type {
   NodeSelectorTerm,
   PersistentVolume,

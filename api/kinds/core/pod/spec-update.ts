@@ -3,8 +3,7 @@
  * else must stay as it is. Source: pkg/apis/core/validation ValidatePodUpdate.
  */
 
-import type { FieldError } from "../../../machinery/field.js";
-import { forbidden, invalid } from "../../../machinery/field.js";
+import { type FieldError, forbidden, invalid } from "../../../machinery/field.js";
 import { inclusiveRangeError } from "../../../machinery/names.js";
 import type { NodeSelectorTerm, PodSpec } from "../../schema/api/core.v1.js";
 import { FieldReport } from "../../validation/field-report.js";

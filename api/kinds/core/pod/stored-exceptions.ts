@@ -12,8 +12,7 @@ import { selectorHasInvalidLabelValue, validateLabelSelector } from "../../valid
 import { hostSysctlConflict, isValidDeletionCost, type PodValidationOptions } from "./options.js";
 import { volumeFileFormat } from "./paths.js";
 import { isHugePageDivisible, isHugePageName, validateInitContainerLimits } from "./resources.js";
-import type { LabelKeyedTerm } from "./scheduling.js";
-import { checkLabelKeys, comparesNumbers } from "./scheduling.js";
+import { checkLabelKeys, comparesNumbers, type LabelKeyedTerm } from "./scheduling.js";
 import { isSidecar, listAllContainers, listPodAffinityTerms, requiredNodeTerms } from "./visit.js";
 
 const some = <T>(items: readonly T[] | null | undefined, test: (item: T) => unknown): boolean =>

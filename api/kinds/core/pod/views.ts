@@ -9,8 +9,7 @@
 import { EMPTY_PATH, type FieldError, forbidden, quote } from "../../../machinery/field.js";
 import type { PrepareContext, ViewSubresource } from "../../kind.js";
 import type { Features, Release } from "../../releases/types.js";
-import type { ResourceList } from "../../resource-list.js";
-import { quantityOf } from "../../resource-list.js";
+import { quantityOf, type ResourceList } from "../../resource-list.js";
 import type { Container, Pod, PodSpec, ResourceRequirements, Volume } from "../../schema/api/core.v1.js";
 import { resetMetadataForStatus, VIEW_VERBS } from "../../status.js";
 import { FieldReport } from "../../validation/field-report.js";

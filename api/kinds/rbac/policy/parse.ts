@@ -17,8 +17,7 @@
 
 import type { Release } from "../../releases/types.js";
 import type { PolicyRule, Subject } from "../../schema/api/rbac.v1.js";
-import type { RbacObject } from "../common.js";
-import { RBAC_GROUP } from "../common.js";
+import { RBAC_GROUP, type RbacObject } from "../common.js";
 import { BINDINGS, ROLES } from "./table.js";
 
 const AGGREGATION_LABEL_PREFIX = `${RBAC_GROUP}/`;

@@ -2,8 +2,7 @@
 import type { WindowSize } from "../../../container/index.js";
 import type { ScreenFrame } from "../../../lib/terminal/full-screen.js";
 import { prefixWithin, suffixWithin, textWidth } from "../../../lib/terminal/width.js";
-import type { EditBuffer, TextPosition } from "../buffer.js";
-import { isBefore } from "../buffer.js";
+import { type EditBuffer, isBefore, type TextPosition } from "../buffer.js";
 import { renderRow, toScreenColumn } from "../characters.js";
 import type { ActivePrompt } from "./prompt.js";
 

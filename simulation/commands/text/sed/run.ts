@@ -8,8 +8,7 @@ import { eachLine, MAX_VALUE_LENGTH, toBinaryString } from "../../../lib/io/byte
 import { openInput } from "../../../lib/io/streams.js";
 import { STRING_OVERHEAD, textSize, VariableMemory } from "../../../lib/process/memory.js";
 import type { Regex } from "../../../lib/regex/index.js";
-import type { Substitution } from "../../../lib/regex/replace.js";
-import { replaceInSteps } from "../../../lib/regex/replace.js";
+import { replaceInSteps, type Substitution } from "../../../lib/regex/replace.js";
 import type { LineSource } from "./lines.js";
 import { formatUnambiguous, type SedFiles, type SedOutput } from "./output.js";
 import type { Action, FileAction, SedAddress, SedCommand, TextAction } from "./script.js";
