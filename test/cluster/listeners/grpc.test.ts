@@ -37,10 +37,10 @@ afterEach(async () => {
 
 describe("the control API over gRPC", () => {
   it("has exactly one method for each HTTP route", () => {
-    // the routes of `mockube status` and `mockube down` are only for the CLI, `renumber` for the forwarder,
+    // the routes of `mockube status`, `down` and `run` are only for the CLI, `renumber` for the forwarder,
     // `problems` for the web UI, `disk` for labs, and `assumptions` for the closing report of the test helpers
     const sources = projectFiles().filter((file) =>
-      /^cluster\/control\/(?!lifecycle|renumber|problems|disk|assumptions)\w+\.ts$/.test(file),
+      /^cluster\/control\/(?!lifecycle|run|renumber|problems|disk|assumptions)\w+\.ts$/.test(file),
     );
     const routes = sources.flatMap((file) =>
       [...read(file).matchAll(/"((?:GET|POST|DELETE) [\w/-]+)"(?=[(:])/g)].map(([, route]) => route),
