@@ -3,7 +3,7 @@
  * what they add and remove. The kubelet and the volume drivers remove whole folders unseen, so the folders are measured
  * again before a write is refused.
  */
-import { type Stats } from "node:fs";
+import type { Stats } from "node:fs";
 import { join } from "node:path";
 import { BUDGETS, inSteps } from "../../api/machinery/budgets.js";
 import { countWork } from "../../api/machinery/work.js";

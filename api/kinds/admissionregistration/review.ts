@@ -4,7 +4,7 @@
  */
 import { quote } from "../../machinery/field.js";
 import { goJson } from "../../machinery/go-json.js";
-import { type ResourceRef } from "../resources.js";
+import type { ResourceRef } from "../resources.js";
 import { formatGroupVersionKind, type ReviewVersion } from "../reviews.js";
 import type { GroupVersionKind, Status } from "../schema/api/meta.v1.js";
 

@@ -1,6 +1,6 @@
 /** The decisions of agnhost's webhook. Source: the files of test/images/agnhost/webhook. */
 
-import { type ResourceRef } from "../../../../api/kinds/resources.js";
+import type { ResourceRef } from "../../../../api/kinds/resources.js";
 import type { ConfigMap, Pod } from "../../../../api/kinds/schema/api/core.v1.js";
 
 /** The fields of a pod, ConfigMap or custom resource that the webhooks read. */
