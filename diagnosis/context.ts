@@ -50,7 +50,7 @@ export interface VolumeFiles {
 /** The complete manifest of an object that a new cluster has. */
 export type BuiltInObject = ApiObject & { readonly apiVersion: string; readonly kind: string };
 
-export interface ErasureWarning {
+interface ErasureWarning {
   readonly finding: RawFinding;
   /** The namespaces whose answers have the warning. */
   readonly namespaces: ReadonlySet<string>;

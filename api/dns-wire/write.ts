@@ -44,7 +44,7 @@ function findLabelEnd(name: string, labelStart: number): number {
 const unescapeLabel = (label: string): string => label.replace(/\\(.)/gs, "$1");
 
 /** Appends the fields of a DNS message to a growing buffer. An octet has 8 bits, a word 16, and a long 32. */
-export class DnsWriter {
+class DnsWriter {
   bytes = Buffer.allocUnsafe(512);
   offset = 0;
   /** The offset of each name written so far, for compression pointers. Undefined if compression is off. */

@@ -36,7 +36,7 @@ function splitURL(text: string, isRequest: boolean): RawURLParts {
 }
 
 /** Decodes well-formed escapes. */
-export function percentDecode(text: string): string {
+function percentDecode(text: string): string {
   if (!text.includes("%")) return text;
   // The capture group puts the hex digits of each escape at the odd indexes.
   return Buffer.concat(

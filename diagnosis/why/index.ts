@@ -31,7 +31,7 @@ import { describeRefusals, describeSetup } from "./remarks.js";
 import { formatAnswer, isUntroubled } from "./text.js";
 import type { Explanation, Question } from "./types.js";
 
-export type { Explanation, Reason } from "./types.js";
+export type { Explanation } from "./types.js";
 
 interface ExplainTarget {
   readonly kind: Kind;

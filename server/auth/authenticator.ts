@@ -231,7 +231,7 @@ function firstSuccess<W, T>(
  * Extracts the token from a `Bearer` header. As upstream, two spaces after the scheme mean that there is no token.
  * Source: apiserver pkg/authentication/request/bearertoken.
  */
-export function parseBearerToken(header: string): string | undefined {
+function parseBearerToken(header: string): string | undefined {
   const [scheme = "", token = ""] = header.trim().split(" ", 2);
   return scheme.toLowerCase() === "bearer" && token !== "" ? token : undefined;
 }

@@ -118,11 +118,10 @@ describe("the incremental build", () => {
   const at = (name: string, seconds: number): void => utimesSync(path.join(folder, name), seconds, seconds);
   beforeEach(() => {
     rmSync(folder, { recursive: true, force: true });
-    for (const name of ["dist", "cli/commands/lab", "test"]) mkdirSync(path.join(folder, name), { recursive: true });
-    for (const name of ["cli/commands/lab/a.ts", "test/a.ts", "package.json"])
-      writeFileSync(path.join(folder, name), "");
+    for (const name of ["dist", "cli/lab", "test"]) mkdirSync(path.join(folder, name), { recursive: true });
+    for (const name of ["cli/lab/a.ts", "test/a.ts", "package.json"]) writeFileSync(path.join(folder, name), "");
     stamp(path.join(folder, "dist"));
-    for (const name of ["cli/commands/lab/a.ts", "cli/commands/lab", "cli", "package.json"]) at(name, 1000);
+    for (const name of ["cli/lab/a.ts", "cli/lab", "cli", "package.json"]) at(name, 1000);
     at("dist/node-version", 2000);
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -131,7 +130,7 @@ describe("the incremental build", () => {
     writeFileSync(path.join(folder, "dist/node-version"), "v1.0.0");
     expect(isCurrent(folder)).toBe(false);
   });
-  it.each(["cli/commands/lab/a.ts", "cli/commands/lab", "package.json"])("is stale after %s changes", (name) => {
+  it.each(["cli/lab/a.ts", "cli/lab", "package.json"])("is stale after %s changes", (name) => {
     at(name, 3000);
     expect(isCurrent(folder)).toBe(false);
   });

@@ -102,7 +102,7 @@ export function* replaceInSteps(
 }
 
 /** The letter of a case conversion in a replacement, such as `\U`. */
-export type CaseChange = "U" | "L" | "u" | "l" | "E";
+type CaseChange = "U" | "L" | "u" | "l" | "E";
 export type ReplacementPart = string | { readonly group: number } | { readonly change: CaseChange };
 
 export interface Substitution {

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import type { ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
-import { toReference } from "../../../api/machinery/image-reference.js";
 import type { Pod } from "../../../client/api.js";
 import type { StoredService } from "../../../kubelet/network/endpoints.js";
 import { base64, podEnv, podWith, start } from "./around.js";
@@ -233,7 +232,7 @@ describe("container configuration", () => {
     );
     const { env, mounts, limits, pidNamespace: processes, ...rest } = start(pod)();
     expect(rest).toEqual({
-      image: toReference("docker.io/library/nginx:latest"),
+      image: { domain: "docker.io", path: "library/nginx" },
       command: ["sh", "-c"],
       args: ["echo you $(WHO) $(NOBODY)"],
       workingDir: "/srv",
@@ -253,7 +252,7 @@ describe("container configuration", () => {
   it("leaves unset fields to the image's defaults", () => {
     const { env, mounts, limits, pidNamespace: processes, ...rest } = start(podWith({}))();
     expect(rest).toEqual({
-      image: toReference("docker.io/library/nginx:latest"),
+      image: { domain: "docker.io", path: "library/nginx" },
       hostname: "web-0",
       address: "10.244.0.7",
     });

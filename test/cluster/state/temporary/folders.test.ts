@@ -18,7 +18,7 @@ afterAll(() => {
 describe("temporary folders of forks", () => {
   it("are created lazily, and leave nothing behind after the last cluster stops", async () => {
     // a fresh module instance, because other tests' clusters use the shared one
-    const fresh = "../../../../runtimes/host/temporary/index.ts?fresh";
+    const fresh = "../../../../host/temporary/index.ts?fresh";
     const own: typeof import("../../../../host/temporary/index.js") = await import(fresh);
     const { removeTemporaryFolder, createTemporaryFolder, reserveTempPath } = own;
     const origin = createTemporaryFolder();
