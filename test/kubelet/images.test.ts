@@ -18,6 +18,7 @@ describe("parseReference", () => {
     ["localhost/a", { domain: "localhost", path: "a" }],
     ["host:5000/a/b:c", { domain: "host:5000", path: "a/b", tag: "c" }],
     ["[::1]:5000/a", { domain: "[::1]:5000", path: "a" }],
+    ["my_registry.test/a", { domain: "", path: "my_registry.test/a" }],
     ["Host/a", { domain: "Host", path: "a" }],
     ["gcr.io/a__b/c---d:v1.0_x", { domain: "gcr.io", path: "a__b/c---d", tag: "v1.0_x" }],
     [`nginx:1@${DIGEST}`, { domain: "docker.io", path: "library/nginx", tag: "1", digest: DIGEST }],
