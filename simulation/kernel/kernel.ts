@@ -109,6 +109,7 @@ export class Kernel implements ContainerMachine, TaskKernel {
    */
   start(start: ProcessStart, from: ProcessSource): Task {
     if (this.tasks.size >= MAX_PROCESSES) throw new SystemError("EAGAIN");
+    // In a copy, a program that starts again gives its daemon the PID that it had in the origin.
     const pid = start.leads && from instanceof Task ? from.checkpoint?.children.takeDaemonPid() : undefined;
     return this.spawn(start, from, { pid });
   }
@@ -116,7 +117,7 @@ export class Kernel implements ContainerMachine, TaskKernel {
   /** Starts another program in place of the container's first process, without ending the container. */
   replaceMainProcess(start: ProcessStart, initialState: RootProcessState): Task {
     const replaced = this.tasks.main;
-    const task = this.spawn(start, initialState, { pid: this.first });
+    const task = this.spawn(start, initialState, { pid: this.tasks.mainPid });
     replaced?.end(0);
     return task;
   }
@@ -181,7 +182,7 @@ export class Kernel implements ContainerMachine, TaskKernel {
     this.memory.onProcessExit(task);
     if (isReplaced) return;
 
-    if (pid === this.first) this.kill();
+    if (pid === this.tasks.mainPid) this.kill();
     else tasks.adoptChildrenOf(task);
     const parent = tasks.get(task.parent);
     if (checkpoint) parent?.checkpoint?.onChildExit(checkpoint, { pid, status: exitCode, endedBy });
@@ -217,7 +218,7 @@ export class Kernel implements ContainerMachine, TaskKernel {
 
   /** Whether the main process can react to a signal. PID 1 ignores every signal for which it has no handler. */
   handlesSignal(signal: Signal): boolean {
-    return this.first !== 1 || this.tasks.main?.handlesSignal(signal) === true;
+    return this.tasks.mainPid !== 1 || this.tasks.main?.handlesSignal(signal) === true;
   }
 
   // `ContainerMachine` documents the rest, which is how programs see the other processes.
@@ -234,6 +235,7 @@ export class Kernel implements ContainerMachine, TaskKernel {
     return this.tasks.pids.signal(pid, signal);
   }
 
+  /** Only for the processes of other containers in the PID namespace. */
   rootOf(pid: number): FolderNode | undefined {
     return this.tasks.get(pid) ? undefined : this.tasks.pids.rootOf(pid);
   }

@@ -24,7 +24,7 @@ interface SocketOwner {
   onCallbackError(error: unknown): void;
 }
 
-/** A server's port may belong to a client's process if one was running when the port was opened. */
+/** A server's port may belong to a process of `kubectl exec` if one was running when the port was opened. */
 type PortUse = "server" | "serverBesideClient" | "ephemeral";
 
 export class ContainerSockets {
@@ -65,15 +65,16 @@ export class ContainerSockets {
     return this.countSinceStop > 0;
   }
 
-  /** Whether the container has a client, or has done long work on its own connection. A loop of requests has neither. */
+  /** Whether the container has an incoming connection, or has worked long on an outgoing one. A loop of requests has neither. */
   get isInSession(): boolean {
     return this.connections.list().some((connection) => {
-      const openedAt = this.stepsAtConnect.get(connection);
-      return openedAt === undefined || this.options.work.totalSteps - openedAt > BRIEF_STEPS;
+      const stepsBefore = this.stepsAtConnect.get(connection);
+      const isIncoming = stepsBefore === undefined;
+      return isIncoming || this.options.work.totalSteps - stepsBefore > BRIEF_STEPS;
     });
   }
 
-  /** Counts the servers' ports, apart from those that a client's process may hold. No copy of the container has those. */
+  /** Counts the servers' ports, apart from those that `kubectl exec` may hold. No copy of the container has those. */
   countOwnPorts(): number {
     const isOwn = (use: PortUse): boolean =>
       use === "server" || (use === "serverBesideClient" && !this.owner.tasks.findClientProcess());

@@ -298,7 +298,8 @@ export class Task implements Process, Child {
 
   reportAttempt(attempt: Attempt): void {
     this.causes.onAttempt(attempt);
-    if (!attempt.kind && attempt.port !== undefined && !attempt.refusal) this.checkpoint?.onConnect();
+    const isOpenedConnection = !attempt.kind && attempt.port !== undefined && !attempt.refusal;
+    if (isOpenedConnection) this.checkpoint?.onConnect();
     this.onAttempt?.(attempt);
   }
 

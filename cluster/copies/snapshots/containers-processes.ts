@@ -39,7 +39,7 @@ export interface StoredProcess {
   endedChildren?: readonly { command: readonly string[]; child: StoredChild }[];
 }
 
-/** By program. */
+/** By program. The numbers of `sleep`, `timeout` and `usleep` are the milliseconds that are left. */
 export interface StoredProgress {
   crond: [job: string, child: StoredChild][];
   flock: true;
@@ -59,6 +59,7 @@ export interface StoredGap {
   server?: string;
 }
 
+/** `simulation/kernel/supervision/supervisor.ts` explains these fields, and what a gap is. */
 export interface StoredSupervisor {
   fields: {
     isActive: boolean;

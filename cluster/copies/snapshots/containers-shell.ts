@@ -1,9 +1,10 @@
 /**
- * The progress of a script in a snapshot's `containers.bin`: its syntax trees, its state and its journal. The rules of
- * `containers-processes.ts` apply. The order of the journal's entries is no type, so only samples guard it.
+ * The progress of a script in a snapshot's `containers.bin`: its syntax trees, its state and its journal. Only add optional
+ * fields. The order of the journal's entries is no type, so only samples guard it.
  */
 import type { StoredChild, StoredDescriptor } from "./containers-processes.js";
 
+/** `output` is `$(…)`, `number` is `$((…))`, and `stream` is `<(…)` or `>(…)`. */
 export type StoredWordPart =
   | { kind: "text"; text: string; isQuoted: boolean }
   | { kind: "quotes"; parts: StoredWordPart[] }
@@ -31,6 +32,7 @@ export type StoredTest =
 
 type StoredCaseBranch = { patterns: StoredWord[]; body: StoredChain[]; terminator: string };
 
+/** `count` is `for ((…))`, `number` is `((…))`, and `test` is `[[…]]`. */
 export type StoredCommand = { redirections: StoredRedirection[]; line: number } & (
   | { kind: "simple"; assignments: StoredAssignment[]; words: StoredWord[] }
   | { kind: "group" | "subshell"; body: StoredChain[] }

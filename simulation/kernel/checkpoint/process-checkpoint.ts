@@ -1,6 +1,9 @@
 /**
  * Collects, while a process runs, what a fork or a snapshot needs to bring it back. In the copy, a program either continues
  * from the progress that it has described, or starts again. `runtime/continuation/` saves and restores whole containers.
+ *
+ * `progress` and `kind` decide which of the two happens. If the program starts again, `transfer` has the input that it must
+ * read again and the amount of output to drop, and `effects` says whether something would be done twice.
  */
 import type { Child } from "../child.js";
 import type { ByteSource, Descriptor } from "../streams/descriptor.js";
@@ -48,7 +51,7 @@ interface ProcessOrigin {
   readonly hookStreams: ReadonlyMap<number, Descriptor> | undefined;
   /** The command line that the process was started with. */
   readonly command: readonly string[];
-  /** The parent's `launch` at the time. Once that has changed, the parent no longer knows of this process. */
+  /** The parent's `launch` at the time, compared by identity. After a relaunch, the parent no longer knows of this process. */
   readonly startedBy: ProgramLaunch | undefined;
 }
 
@@ -102,12 +105,12 @@ export class ProcessCheckpoint {
     return { progress: progress as T, references };
   }
 
-  /** Says that the progress now covers all that the program has read and written. */
+  /** Says that the progress now covers all that the program has read and written, and begins a new transfer. */
   commit(): void {
     this.currentTransfer = new CommandTransfer();
   }
 
-  /** A shell commits before each builtin, and calls this after it. */
+  /** Ends the transfer that a shell has begun with `commit` before a builtin. */
   endBuiltin(): void {
     this.currentTransfer = undefined;
   }
@@ -155,15 +158,16 @@ export class ProcessCheckpoint {
   /** Returns the checkpoint of a new child. */
   onChildStart(command: readonly string[], launch: ProgramLaunch, isOrphan = false): ProcessCheckpoint {
     const { container, hookStreams } = this.origin;
-    // What started an orphan is no program that runs.
+    // An orphan gets a new object, which is no process's launch, so that no parent takes it for its child.
     const startedBy = isOrphan ? { ...launch, args: [] } : this.currentLaunch;
     return new ProcessCheckpoint({ container, hookStreams, command, startedBy }, launch);
   }
 
+  /** A child's effects become this program's, unless its result is kept, so that it would not run again. */
   onChildExit({ origin, effects }: ProcessCheckpoint, child: SavedChild): void {
     if (origin.startedBy !== this.currentLaunch) return;
-    const wouldRunAgain = !this.children.recordEnded(origin.command, child);
-    if (wouldRunAgain && effects !== "none") this.effects = "sinceLaunch";
+    const isResultKept = this.children.recordEnded(origin.command, child);
+    if (!isResultKept && effects !== "none") this.effects = "sinceLaunch";
   }
 
   // `runtime/continuation/` calls these.
