@@ -1,9 +1,9 @@
-FROM node:24-bookworm AS build
+FROM node:26-bookworm AS build
 WORKDIR /app
 COPY . .
 RUN npm ci && npm prune --omit=dev --ignore-scripts
 
-FROM node:24-bookworm-slim AS simulated
+FROM node:26-bookworm-slim AS simulated
 ENV NODE_ENV=production MOCKUBE_STATE=/state
 WORKDIR /app
 COPY --from=build /app/package.json ./

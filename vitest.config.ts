@@ -31,16 +31,14 @@ const areCasesChosen = ["MOCKUBE_SEED", "MOCKUBE_LONG", "MOCKUBE_MINUTES"].some(
 
 /**
  * A single run imports the sources with Node's own loader, which saves Vite's costly transform for its module runner.
- * Watch mode and coverage need Vite's module graph and source maps. Node 20 has no synchronous module hooks, and those
- * of Node 22 and 24 have not been tried.
+ * Watch mode and coverage need Vite's module graph and source maps.
  */
 const { run, watch, coverage } = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true }).options;
 const NODE_LOADER: TestUserConfig = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
   setupFiles: ["test/support/loader/register.mjs"],
 };
-const hasModuleHooks = Number.parseInt(process.versions.node, 10) >= 26;
-const loader = hasModuleHooks && run && !watch && !coverage ? NODE_LOADER : {};
+const loader = run && !watch && !coverage ? NODE_LOADER : {};
 
 /** The file to which each test file's duration is appended. */
 const durations = process.env.MOCKUBE_TEST_DURATIONS;
@@ -96,7 +94,6 @@ export default defineConfig({
     maxWorkers: Math.max(3, availableParallelism() - 1),
     // setup files run in turn, because the first registers the loader for the second
     sequence: { sequencer: LongSuitesFirst, setupFiles: "list" },
-    experimental: { fsModuleCache: true },
     globalSetup: ["test/support/build.ts", "test/support/locale.ts"],
     reporters: ["default", new MissingTools(), ...(durations ? [new FileDurations(durations)] : [])],
     projects: [

@@ -109,7 +109,7 @@ mockube lab start backup --page-port 0 -- sh -c "$no_node; mockube --version && 
 
 /** Uses the native packages of the archive in the working directory. mockube itself would work around their absence. */
 const NATIVE_PACKAGES = `
-const Database = require(process.versions.napi >= 10 ? "better-sqlite3" : "libsql");
+const Database = require("better-sqlite3");
 const { answer } = new Database(":memory:").prepare("select 42 as answer").get();
 const shell = require("@lydell/node-pty").spawn("sh", ["-c", "test -t 0 && exit " + answer]);
 shell.onExit(({ exitCode }) => console.log(process.platform + "-" + process.arch, exitCode));`;

@@ -1,9 +1,10 @@
 /** dist/cluster/index.js, which `import "mockube"` resolves to. It lists every value that cluster/index.ts exports. */
-import { isNodeTooOld, unsupportedNodeMessage } from "../cluster/options/node-version.js";
+import { unsupportedNodeMessage } from "../cluster/options/node-version.js";
 import { load } from "./load.js";
 import { providedLibrary } from "./provided-library.js";
 
-if (isNodeTooOld(process.versions.node)) throw new Error(unsupportedNodeMessage(process.versions.node));
+const refusal = unsupportedNodeMessage(process.versions.node);
+if (refusal) throw new Error(refusal);
 
 export const {
   ApiError,

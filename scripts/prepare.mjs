@@ -48,9 +48,10 @@ function build() {
 }
 
 // npm only warns about `engines`, and the build would end in a stack trace
-if (Number.parseInt(process.versions.node, 10) < 20) {
-  const { engines } = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
-  console.error(`mockube requires Node ${engines.node}, but this is Node ${process.versions.node}`);
+const { engines } = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
+const requiredMajor = Number(/\d+/.exec(engines.node)[0]);
+if (Number.parseInt(process.versions.node, 10) < requiredMajor) {
+  console.error(`mockube requires Node ${requiredMajor} or newer, but this is Node ${process.versions.node}`);
   process.exit(1);
 }
 

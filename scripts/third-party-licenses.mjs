@@ -49,7 +49,10 @@ const purlOf = (name, version) => `pkg:npm/${name.replace("@", "%40")}@${version
 
 const readText = (file) => readFileSync(file, "utf8").trim();
 
-/** The text in scripts/licenses, for a package that has no licence file. The Apache License is the same as mockube's. */
+/**
+ * The text in scripts/licenses, for a package whose licence file is missing or leaves out what it has bundled. The
+ * Apache License is the same as mockube's.
+ */
 function suppliedText(name, license) {
   const file = new URL(`licenses/${name}.txt`, import.meta.url);
   if (!existsSync(file)) return "";
@@ -65,7 +68,7 @@ function packageIn(folder) {
       .map((entry) => readText(path.join(folder, entry.name)))
       .join("\n\n")
       .trim();
-  const terms = textOf(/^(licen[cs]e|copying)/i) || suppliedText(name, license);
+  const terms = suppliedText(name, license) || textOf(/^(licen[cs]e|copying)/i);
   if (!terms)
     throw new Error(`${name} ${version} is bundled, but has no licence text: add it as scripts/licenses/${name}.txt`);
   return { name, version, license, purl: purlOf(name, version), text: `${terms}\n\n${textOf(/^notice/i)}`.trim() };

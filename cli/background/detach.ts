@@ -74,7 +74,7 @@ export function findLauncher(): Launcher | undefined {
     process.on("message", (message: LauncherMessage) => {
       if (message !== "cancel") return resolve(message.config);
       abandon();
-      process.disconnect();
+      process.disconnect?.();
     });
   });
   return {

@@ -2,7 +2,7 @@ import os from "node:os";
 import path from "node:path";
 import { isatty } from "node:tty";
 import { type AddHelpTextContext, Command } from "commander";
-import spawn from "cross-spawn";
+import { spawn } from "cross-spawn";
 import { openAuditLog } from "../../cluster/audit/flags.js";
 import { describeAllAssumptions } from "../../cluster/evidence/assumption-report.js";
 import { childProcessEnv } from "../../cluster/identity/environment.js";

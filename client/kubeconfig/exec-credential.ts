@@ -3,7 +3,7 @@
  * plugin/pkg/client/auth/exec/exec.go.
  */
 import { isatty } from "node:tty";
-import spawn from "cross-spawn";
+import { spawn } from "cross-spawn";
 import { MultilineError } from "../../api/kinds/text.js";
 import { yamlToJson } from "../../server/codec/yaml.js";
 import { KubeconfigError } from "./error.js";

@@ -2,7 +2,6 @@
  * A small operator with four common bugs, each of which can be switched on. For every ConfigMap with the label
  * `backup`, it creates a Secret with the database's address and one Job, and then marks the ConfigMap as scheduled.
  */
-import { Agent } from "node:https";
 import {
   type ApiException,
   BatchV1Api,
@@ -29,12 +28,12 @@ const unlessConflict = (write: Promise<unknown>): Promise<boolean> =>
  * write loop to less than the rate that mockube reports.
  */
 class KeepAliveConfig extends KubeConfig {
-  private agent: Agent | undefined;
+  private dispatcher: ReturnType<RequestContext["getDispatcher"]>;
 
   override async applySecurityAuthentication(request: RequestContext): Promise<void> {
     await super.applySecurityAuthentication(request);
-    this.agent ??= new Agent({ ...(request.getAgent() as Agent).options, keepAlive: true });
-    request.setAgent(this.agent);
+    this.dispatcher ??= request.getDispatcher();
+    if (this.dispatcher) request.setDispatcher(this.dispatcher);
   }
 }
 

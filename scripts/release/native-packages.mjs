@@ -11,23 +11,15 @@ import { UnusableRuntime } from "./platform.mjs";
 
 const readJson = (file) => JSON.parse(readFileSync(file, "utf8"));
 
-/** The lock file's entries, with their names, for what a Node with this platform and Node-API version loads. */
-export function lockedPackages(root, { platform, napi }) {
+/** The lock file's entries, with their names, for what a Node for this platform loads. */
+export function lockedPackages(root, { platform }) {
   const { packages } = readJson(path.join(root, "package-lock.json"));
-  const locked = (name, folder = `node_modules/${name}`) => {
+  // The dependency of better-sqlite3 is needed only to compile it.
+  return ["@lydell/node-pty", `@lydell/node-pty-${platform}`, "better-sqlite3"].map((name) => {
+    const folder = `node_modules/${name}`;
     if (!packages[folder]?.integrity) throw new UnusableRuntime(`package-lock.json has no checksum of ${name}.`);
     return { ...packages[folder], name, folder };
-  };
-  const terminal = [locked("@lydell/node-pty"), locked(`@lydell/node-pty-${platform}`)];
-  // The driver that storage/sqlite/driver.ts prefers. Its dependency is needed only to compile it.
-  if (napi >= 10) return [...terminal, locked("better-sqlite3")];
-  const libsql = locked("libsql");
-  const dependencies = Object.keys(libsql.dependencies).map((name) => {
-    const nested = `${libsql.folder}/node_modules/${name}`;
-    return nested in packages ? locked(name, nested) : locked(name);
   });
-  const binary = locked(`@libsql/${platform}${platform.startsWith("linux") ? "-gnu" : ""}`);
-  return [...terminal, libsql, binary, ...dependencies];
 }
 
 /** Reads packages that `npm ci` has verified and installed. This needs no network. */

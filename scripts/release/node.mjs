@@ -28,30 +28,16 @@ function readProgram(file, platform) {
   return { content, build, platform: build.platform, license: readLicense(path.join(file, "../..")) };
 }
 
-/** Whether a version is in a range of the form that `engines` has, such as "^22.13.0 || >=24.0.0". */
-const isInRange = (major, minor, range) =>
-  [...range.matchAll(/(\^|>=)(\d+)\.(\d+)/g)].some(([, operator, fromMajor, fromMinor]) =>
-    major === Number(fromMajor) ? minor >= Number(fromMinor) : operator === ">=" && major > Number(fromMajor),
-  );
-
 /** The Node that runs this script. */
-export const readOwnNode = () => ({
-  ...readProgram(process.execPath, `${process.platform}-${process.arch}`),
-  napi: Number(process.versions.napi),
-});
+export const readOwnNode = () => readProgram(process.execPath, `${process.platform}-${process.arch}`);
 
-/** The Node in an unpacked distribution. `platform` is optional; `range` has the supported versions. */
+/** The Node in an unpacked distribution. `platform` is optional; `range` has the form of `engines`, as in ">=26.0.0". */
 export function readDistribution({ folder, platform }, range) {
   const program = readProgram(path.join(folder, "bin/node"), platform);
   const headerFile = path.join(folder, "include/node/node_version.h");
-  const header = readRequired(headerFile).toString();
-  const macros = ["NODE_MAJOR_VERSION", "NODE_MINOR_VERSION", "NODE_API_SUPPORTED_VERSION_MAX|NAPI_VERSION"];
-  const [major, minor, napi] = macros.map((macro) => {
-    const found = new RegExp(`^#define (?:${macro}) +(\\d+)`, "m").exec(header);
-    if (!found) throw new UnusableRuntime(`${headerFile} does not have Node's version. ${REMEDY}`);
-    return Number(found[1]);
-  });
-  if (!isInRange(major, minor, range))
-    throw new UnusableRuntime(`${folder} has Node ${major}.${minor}, but mockube needs ${range}.`);
-  return { ...program, napi };
+  const major = /^#define NODE_MAJOR_VERSION +(\d+)/m.exec(readRequired(headerFile).toString())?.[1];
+  if (!major) throw new UnusableRuntime(`${headerFile} does not have Node's version. ${REMEDY}`);
+  if (Number(major) < Number(/\d+/.exec(range)[0]))
+    throw new UnusableRuntime(`${folder} has Node ${major}, but mockube needs ${range}.`);
+  return program;
 }

@@ -11,7 +11,6 @@ const BETTER_SQLITE = "node_modules/better-sqlite3/";
 /** The binaries that a package must have. On macOS, node-pty runs a helper. */
 function binariesOf(packageName, platform) {
   if (packageName === "better-sqlite3") return [`prebuilds/${platform}.node`];
-  if (packageName.startsWith("@libsql/")) return ["index.node"];
   if (!packageName.startsWith("@lydell/node-pty-")) return [];
   const names = platform.startsWith("darwin") ? ["pty.node", "spawn-helper"] : ["pty.node"];
   return names.map((name) => `prebuilds/${platform}/${name}`);
@@ -27,10 +26,6 @@ function assemble(node, packages, packageFiles) {
   // without the binaries for other platforms
   const needed = packageFiles.filter(([name]) => (name.endsWith(".node") ? binaries.includes(name) : !isSource(name)));
   const files = new Map([["runtime/LICENSE", node.license], [NODE, node.content], ...needed]);
-  // libsql's binaries come without a licence file. The licence of the package that loads them applies.
-  for (const { name } of packages)
-    if (name.startsWith("@libsql/"))
-      files.set(`node_modules/${name}/LICENSE`, files.get("node_modules/libsql/LICENSE"));
 
   const requiredBuilds = [node.build];
   for (const name of binaries) {

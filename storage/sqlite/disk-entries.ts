@@ -35,7 +35,7 @@ export class RowReader {
 
   constructor(db: Database) {
     this.#selectOne = db.prepare("SELECT created, value FROM log WHERE revision = ?").raw();
-    // The values are cast to a BLOB, because libsql aborts the process if a TEXT result is not valid text.
+    // The values are cast to a BLOB, because they are bytes, which need not be valid text.
     this.#selectMany = db
       .prepare(
         `SELECT json_group_array(revision), json_group_array(created), json_group_array(length(log.value)), CAST(group_concat(log.value, '') AS BLOB)

@@ -1,11 +1,10 @@
 import { createRequire } from "node:module";
 import { StorageError } from "../errors.js";
 import type { ConnectionOptions, Database } from "./database.js";
-import { type Libsql, openLibsql } from "./libsql.js";
-import { type NodeSqlite, openNodeSqlite } from "./node-sqlite.js";
+import { adaptNodeSqlite } from "./node-sqlite.js";
 
 export interface SqliteDriver {
-  readonly name: "better-sqlite3" | "node:sqlite" | "libsql";
+  readonly name: "better-sqlite3" | "node:sqlite";
   /** Opens a file or ":memory:". Throws at once if another process has locked it. */
   open(file: string, options?: ConnectionOptions): Database;
 }
@@ -17,14 +16,10 @@ export interface DriverCandidate {
   load(): SqliteDriver["open"];
 }
 
-/**
- * The drivers in order of preference. None needs a compiler. On Node 20, npm skips better-sqlite3, whose binary does
- * not run there, so libsql is used.
- */
+/** The drivers in order of preference. Neither needs a compiler. */
 export const candidates: readonly DriverCandidate[] = [
   { name: "better-sqlite3", load: loadBetterSqlite3 },
   { name: "node:sqlite", load: loadNodeSqlite },
-  { name: "libsql", load: loadLibsql },
 ];
 
 /** The first driver that works. Throws StorageError: no-sqlite. */
@@ -43,7 +38,7 @@ export function chooseDriver(choices: readonly DriverCandidate[] = candidates): 
   const [cause] = (lastError as Error).message.split("\n");
   throw new StorageError(
     "no-sqlite",
-    `SQLite is not available: use Node 22.13 or newer, which includes it, or reinstall mockube with its optional packages, or as the archive or platform wheel (${cause})`,
+    `SQLite is not available: this Node lacks it, so reinstall mockube with its optional packages, or as the archive or platform wheel (${cause})`,
     lastError,
   );
 }
@@ -57,34 +52,18 @@ export function defaultSqliteDriver(): SqliteDriver {
 }
 
 function loadBetterSqlite3(): SqliteDriver["open"] {
-  const require = createRequire(import.meta.url);
-  // Check the version first: on older Node versions, better-sqlite3 13 crashes the process instead of throwing.
-  const isOldNode = Number(process.versions.napi) < 10;
-  if (isOldNode && Number.parseInt(require("better-sqlite3/package.json").version, 10) >= 13)
-    throw new Error("better-sqlite3 needs Node 22.14 or newer");
-  const DatabaseClass = require("better-sqlite3") as new (file: string, options: object) => Database;
+  const DatabaseClass = createRequire(import.meta.url)("better-sqlite3") as new (
+    file: string,
+    options: object,
+  ) => Database;
   return (file, { readOnly = false } = {}) => new DatabaseClass(file, { timeout: 0, readonly: readOnly });
 }
 
-function loadLibsql(): SqliteDriver["open"] {
-  const DatabaseClass = createRequire(import.meta.url)("libsql") as Libsql;
-  return (file, options) => openLibsql(DatabaseClass, file, options);
-}
-
-/**
- * Loads node:sqlite without Node's warning that it is experimental, because the command prints its own notice about the
- * driver.
- */
 function loadNodeSqlite(): SqliteDriver["open"] {
-  const { emitWarning } = process;
-  process.emitWarning = () => {};
-  try {
-    const sqlite = process.getBuiltinModule?.("node:sqlite") as NodeSqlite | undefined;
-    if (!sqlite) throw new Error("this Node has no SQLite");
-    return (file, options) => openNodeSqlite(sqlite, file, options);
-  } finally {
-    process.emitWarning = emitWarning;
-  }
+  // Node can be built or started without it.
+  const sqlite = process.getBuiltinModule("node:sqlite");
+  if (!sqlite) throw new Error("Cannot find module 'node:sqlite'");
+  return (file, options = {}) => adaptNodeSqlite(new sqlite.DatabaseSync(file, options));
 }
 
 /** The names of SQLite's result codes that concern a file. */
@@ -103,8 +82,8 @@ const CODES: Readonly<Record<number, string>> = {
 };
 
 /**
- * Returns the name of an error's SQLite result code, or undefined if it is not a SQLite error. better-sqlite3 and
- * libsql report the name, while node:sqlite reports the extended code as a number.
+ * Returns the name of an error's SQLite result code, or undefined if it is not a SQLite error. better-sqlite3
+ * reports the name, while node:sqlite reports the extended code as a number.
  */
 export function sqliteErrorCode(error: unknown): string | undefined {
   const { code, errcode } = error as { readonly code?: unknown; readonly errcode?: unknown };

@@ -136,25 +136,12 @@ describe("error messages", () => {
   });
 });
 
-describe("an unsupported version of Node", () => {
-  const onNode = (version: string) => {
-    const preload = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'${version}'})`;
-    return { env: { NODE_OPTIONS: `--import=${preload}` } };
-  };
-  const required = "mockube requires Node 20 (from 20.19), 22 (from 22.13), or 24 and newer";
-
-  it("is refused if mockube cannot run on it", async () => {
-    expect(await run(["up", "--memory"], onNode("18.20.5"))).toEqual({
-      code: 1,
-      stdout: "",
-      stderr: `${required}, but this is Node 18.20.5\n`,
-    });
-  });
-  it("gets a warning if mockube may run on it", async () => {
-    const started = mockube([...UP, "--memory"], onNode("21.7.3"));
-    running.push(started);
-    await started.shows(/mockube is ready/);
-    expect(await stopped(started)).toContain(`Warning: ${required}, but this is Node 21.7.3\n`);
+it("refuses a version of Node that is too old", async () => {
+  const preload = "data:text/javascript,Object.defineProperty(process.versions,'node',{value:'25.9.0'})";
+  expect(await run(["up", "--memory"], { env: { NODE_OPTIONS: `--import=${preload}` } })).toEqual({
+    code: 1,
+    stdout: "",
+    stderr: "mockube requires Node 26 or newer, but this is Node 25.9.0\n",
   });
 });
 

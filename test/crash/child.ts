@@ -14,7 +14,7 @@ export async function bundle(script: string | URL, outfile: string): Promise<voi
     platform: "node",
     // Node starts these sooner than ES modules
     format: "cjs",
-    target: "node20",
+    target: "node26",
     external: ["@lydell/node-pty"],
     // from here SQLite is found
     define: { "import.meta.url": JSON.stringify(import.meta.url) },

@@ -114,7 +114,7 @@ describe("the library reference", () => {
     for (const { name, example } of documented()) {
       // a function body cannot import
       if (example!.startsWith("import ")) continue;
-      const { code } = await transform(`return async () => {\n${example}\n};`, { loader: "ts", target: "node20" });
+      const { code } = await transform(`return async () => {\n${example}\n};`, { loader: "ts", target: "node26" });
       const fork = await cluster.fork();
       try {
         await expect(new Function("cluster", "expect", code)(fork, expect)(), name).resolves.toBeUndefined();

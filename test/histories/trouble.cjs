@@ -11,7 +11,7 @@ const databases = new Set();
 const load = Module._load;
 Module._load = function (name, ...rest) {
   const loaded = load.call(this, name, ...rest);
-  if (name !== "better-sqlite3" && name !== "libsql") return loaded;
+  if (name !== "better-sqlite3") return loaded;
   return function open(file, options) {
     const db = new loaded(file, options);
     if (file !== ":memory:") databases.add(db);

@@ -139,7 +139,7 @@ describe("the package", () => {
     };
     const bundled = path.join(project, "bundled");
     writeFileSync(path.join(project, "program.js"), `${imports[source]}\n${USED}`);
-    const external = ["better-sqlite3", "libsql", "pino", "@lydell/node-pty"];
+    const external = ["better-sqlite3", "pino", "@lydell/node-pty"];
     const { outputFiles } = await build({
       absWorkingDir: project,
       entryPoints: ["program.js"],

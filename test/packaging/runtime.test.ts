@@ -16,12 +16,11 @@ const { readRuntimes } = await script("runtime.mjs");
 const binaryFor = (platform: string): Buffer =>
   (platform.startsWith("linux") ? elf : machO)(platform.replace(/.*-/, ""));
 
-function distribution(binary: Buffer, major = 24, minor = 19): { folder: string } {
-  const napi = major < 22 ? "NAPI_VERSION 9" : "NODE_API_SUPPORTED_VERSION_MAX 10";
+function distribution(binary: Buffer, major = 26): { folder: string } {
   const folder = project({
     "bin/node": "",
     LICENSE: "Node.js is licensed",
-    "include/node/node_version.h": `#define NODE_MAJOR_VERSION ${major}\n#define NODE_MINOR_VERSION ${minor}\n#define ${napi}\n`,
+    "include/node/node_version.h": `#define NODE_MAJOR_VERSION ${major}\n`,
   });
   writeFileSync(path.join(folder, "bin/node"), binary);
   return { folder };
@@ -40,8 +39,6 @@ async function cloneFor(platform: string, binary = binaryFor(platform)) {
       "prebuilds/win32-x64.node": "MZ",
       "deps/sqlite3.c": "",
     },
-    libsql: { LICENSE: "MIT" },
-    [`@libsql/${platform}`]: { "index.node": binary },
   };
   const tarballs = new Map<string, Uint8Array>();
   const packages: Record<string, object> = {};
@@ -49,7 +46,7 @@ async function cloneFor(platform: string, binary = binaryFor(platform)) {
     const content = await tarball(Object.entries(files), { folder: "package", isProgram: () => false });
     tarballs.set(name, content);
     const integrity = `sha512-${createHash("sha512").update(content).digest("base64")}`;
-    packages[`node_modules/${name}`] = { version: "1.0.0", integrity, dependencies: {} };
+    packages[`node_modules/${name}`] = { version: "1.0.0", integrity };
   }
   const root = project({
     "package.json": readFileSync(path.join(ROOT, "package.json"), "utf8"),
@@ -83,11 +80,6 @@ describe("the runtime from a Node distribution", () => {
       new Set([...programs, "runtime/LICENSE", "node_modules/@lydell/node-pty/index.js"]),
     );
   });
-  it("has libsql and its licence for Node 20", async () => {
-    const [{ files }] = await mac.read(distribution(machO("arm64"), 20));
-    expect(String(files.get("node_modules/@libsql/darwin-arm64/LICENSE"))).toBe("MIT");
-    expect([...files.keys()].join()).not.toContain("better-sqlite3");
-  });
   it("needs --platform for a universal binary", async () => {
     const node = distribution(universal(machO("x64"), machO("arm64", undefined, 0x0f_0000)));
     await expect(mac.read(node)).rejects.toThrow("is for darwin-x64 and darwin-arm64: choose one with --platform");
@@ -113,14 +105,8 @@ describe("the runtime from a Node distribution", () => {
   ])("refuses a Node that needs %s", async (library, binary) => {
     await expect(mac.read(distribution(binary))).rejects.toThrow(`other machines do not have: ${library}.`);
   });
-  it.each([
-    [18, 20],
-    [22, 12],
-    [23, 19],
-  ])("refuses Node %i.%i", async (major, minor) => {
-    await expect(mac.read(distribution(machO("arm64"), major, minor))).rejects.toThrow(
-      `has Node ${major}.${minor}, but`,
-    );
+  it("refuses a Node that is too old", async () => {
+    await expect(mac.read(distribution(machO("arm64"), 25))).rejects.toThrow("has Node 25, but mockube needs >=26.0.0");
   });
   it.each(["bin/node", "LICENSE", "include/node/node_version.h"])("names a missing %s", async (name) => {
     const node = distribution(machO("arm64"));
@@ -150,11 +136,10 @@ describe("the native packages", () => {
   });
   it("asks for npm ci if another version is installed", () => {
     const root = project({ "node_modules/@lydell/node-pty/package.json": '{"version":"0.9.0"}' });
-    const packages = lockedPackages(mac.root, { platform: "darwin-arm64", napi: 10 });
+    const packages = lockedPackages(mac.root, { platform: "darwin-arm64" });
     expect(() => readInstalled(root, packages)).toThrow("@lydell/node-pty 1.0.0 is not installed. Run `npm ci`");
   });
   it.each<string>(PLATFORMS)("finds those for %s in the repository's lock file", (platform) => {
-    for (const napi of [9, 10])
-      for (const { integrity } of lockedPackages(ROOT, { platform, napi })) expect(integrity).toMatch(/^sha512-\S+$/);
+    for (const { integrity } of lockedPackages(ROOT, { platform })) expect(integrity).toMatch(/^sha512-\S+$/);
   });
 });

@@ -52,7 +52,6 @@ const ONLY: Readonly<Record<string, readonly string[]>> = {
 /** Packages that are large or have side effects, and the folders that may import them. */
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "better-sqlite3": ["storage"],
-  libsql: ["storage"],
   "@sqlite.org/sqlite-wasm": ["simulation/servers/sql"],
   fastify: ["server", "ui/server"],
   dns2: ["dns"],

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
-import { isNodeTooOld, unsupportedNodeMessage } from "../../cluster/options/node-version.js";
+import { unsupportedNodeMessage } from "../../cluster/options/node-version.js";
 import { projectFiles, ROOT, read } from "./files.js";
 
 const { commitOf, isCurrent, MADE_OF, stamp } = await import(
@@ -17,7 +17,6 @@ interface Lock {
       string,
       {
         readonly engines?: { readonly node?: string };
-        readonly optional?: boolean;
         readonly resolved?: string;
         readonly hasInstallScript?: boolean;
       }
@@ -54,39 +53,18 @@ function fits(version: string, range: string): boolean {
 }
 
 describe("the dependency tree", () => {
-  it("supports every Node version that the README names", () => {
-    const named = /^Needs Node (.+?) and newer\./m.exec(read("README.md"))?.[1] ?? "";
-    // the oldest version of each release line: `20 (from 20.19), 22 (from 22.13), or 24`
-    const first = named.match(/\d+\.\d+|\d+$/g) ?? [];
-    const versions = first.map((version) => [...version.split("."), "0", "0"].slice(0, 3).join("."));
-    expect(versions.length).toBeGreaterThan(2);
-    for (const version of versions) {
-      // npm leaves optional packages out where they do not fit
-      const tooNew = Object.entries(packages).filter(
-        ([, { engines, optional }]) => engines?.node && !optional && !fits(version, engines.node),
-      );
-      expect(tooNew.map(([name, { engines }]) => `${name} wants ${engines?.node}, not ${version}`)).toEqual([]);
-    }
+  it("supports the oldest Node that `engines` allows", () => {
+    const oldest = manifest.engines.node.replace(">=", "");
+    const tooNew = Object.entries(packages).filter(([, { engines }]) => engines?.node && !fits(oldest, engines.node));
+    expect(tooNew.map(([name, { engines }]) => `${name} wants ${engines?.node}`)).toEqual([]);
   });
 
   it("names the same versions of Node in the README, in `engines` and in the error message", () => {
-    expect(unsupportedNodeMessage("18.20.5")).toBe(
-      `mockube requires ${/^Needs (Node .+? and newer)\./m.exec(read("README.md"))?.[1]}, but this is Node 18.20.5`,
+    expect(unsupportedNodeMessage("24.12.0")).toBe(
+      `mockube requires ${/^Needs (Node .+? or newer)\./m.exec(read("README.md"))?.[1]}, but this is Node 24.12.0`,
     );
-    for (const version of [
-      "18.20.5",
-      "20.18.3",
-      "20.19.0",
-      "21.7.3",
-      "22.12.0",
-      "22.13.0",
-      "23.11.0",
-      "24.0.0",
-      "26.1.0",
-    ]) {
+    for (const version of ["8.17.0", "25.9.0", "26.0.0", "27.1.0", "100.0.0"])
       expect(unsupportedNodeMessage(version) === undefined, version).toBe(fits(version, manifest.engines.node));
-      expect(isNodeTooOld(version), version).toBe(version === "18.20.5");
-    }
   });
 
   it("has no registry URL in the lock file", () => {

@@ -2,7 +2,7 @@
  * Passes every HTTP request of this Node process through a check. It looks at requests and not at connections, so that
  * it covers proxies and connections that are already open, and spares other services at the same address.
  */
-import type { ClientRequest } from "node:http";
+import type { ClientRequest, OutgoingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
 import { realProcess } from "../../host/processes/real-process.js";
 
@@ -14,6 +14,12 @@ interface UndiciMessage {
 /** A request to a proxy has a whole URL as its path. */
 const urlOf = (origin: string | URL, target: string): string =>
   target.startsWith("/") ? `${String(origin).replace(/\/$/, "")}${target}` : target;
+
+/** HTTP/2 headers are an object, or a flat list of names and values. */
+function pathOf(headers: OutgoingHttpHeaders | readonly string[] = {}): string {
+  if (!Array.isArray(headers)) return String((headers as OutgoingHttpHeaders)[":path"] ?? "/");
+  return headers.find((_, index) => index % 2 === 1 && headers[index - 1] === ":path") ?? "/";
+}
 
 /** `check` returns the error with which a request to that URL fails, if any. */
 export function fenceNodeRequests(check: (url: string) => Error | undefined): void {
@@ -42,7 +48,7 @@ export function fenceNodeRequests(check: (url: string) => Error | undefined): vo
     const session = connect(...args);
     const { request } = session;
     session.request = (headers, options) => {
-      const refusal = check(urlOf(args[0], String(headers?.[":path"] ?? "/")));
+      const refusal = check(urlOf(args[0], pathOf(headers)));
       if (refusal) throw refusal;
       return request.call(session, headers, options);
     };

@@ -15,7 +15,6 @@ import { toClusterOptions } from "../../../cluster/options/flags/cluster-options
 import type { FlagValues } from "../../../cluster/options/flags/types.js";
 import { shortestStopFor } from "../../../cluster/options/index.js";
 import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../cluster/options/launcher-settings.js";
-import { unsupportedNodeMessage } from "../../../cluster/options/node-version.js";
 import { folderInUseError, isFolderInUse } from "../../../cluster/state/folder-lock.js";
 import { makeFolder, removeEmptyFolders } from "../../../cluster/state/make-folder.js";
 import { describeLockHolder } from "../../../cluster/state/process-file.js";
@@ -183,8 +182,6 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined, releaseS
   // Listen early, so that Ctrl-C during startup also stops the cluster cleanly.
   const shutdown = new UpShutdown(flags);
 
-  const unsupportedNode = unsupportedNodeMessage(process.versions.node);
-  if (unsupportedNode) printStderr(`Warning: ${unsupportedNode}`);
   // Hash the files before the cluster reads them, so that an edit in between counts as a change.
   const requested = await readRequestedSettings(plan);
   const options = withKindSettings(withLocalIngress(await toClusterOptions(flags, warn)));

@@ -8,6 +8,7 @@ import type { IncomingMessage } from "node:http";
 import { Duplex } from "node:stream";
 import { text as readText } from "node:stream/consumers";
 import { finished } from "node:stream/promises";
+import type { ReadableWritablePair } from "node:stream/web";
 import { WebSocket } from "ws";
 import { systemClock } from "../../../client/clock/clock.js";
 import {
@@ -125,7 +126,8 @@ export async function portForwardOverWebSocket(connection: Duplex, path: string)
   const opened = await openSocket(connection, path, [V4_PROTOCOL]);
   const channels = new Channels(opened, PORT_CHANNEL_COUNT, systemClock);
   const readable = channels.reader(DATA);
-  const portStream = Duplex.from({ readable, writable: channels.writer(DATA) });
+  // Node accepts a pair of its own streams, but its types name only web streams.
+  const portStream = Duplex.from({ readable, writable: channels.writer(DATA) } as unknown as ReadableWritablePair);
 
   // Skip the port number on both channels.
   let isPortHeader = true;

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { closeSync, constants as fileFlags, openSync } from "node:fs";
 import path from "node:path";
 import type { Readable, Writable } from "node:stream";
-import spawn from "cross-spawn";
+import { spawn } from "cross-spawn";
 import { suspendGuards } from "../../../client/kubeconfig/guards.js";
 import { toShellExitCode } from "../../../host/processes/exit-code.js";
 import { IGNORE_STOP_SIGNALS } from "../../common/holder.js";

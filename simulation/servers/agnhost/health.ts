@@ -67,7 +67,7 @@ export const grpcHealthChecking: AgnhostCommand = async (process, args) => {
 
   const { createServer } = await process.awaitHost(import("node:http2"));
   const server = createServer();
-  server.on("stream", (stream, headers) => {
+  server.on("stream", (stream: ServerHttp2Stream, headers) => {
     const chunks: Buffer[] = [];
     stream.on("error", () => stream.destroy());
     stream.on("data", (chunk: Buffer) => {

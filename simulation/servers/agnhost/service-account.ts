@@ -2,7 +2,7 @@
  * Clients of the API server that use the token of their pod's service account. Source:
  * test/images/agnhost/inclusterclient and openidmetadata.
  */
-import { createHash, createPublicKey, type JsonWebKey, verify } from "node:crypto";
+import { createHash, createPublicKey, verify, type webcrypto } from "node:crypto";
 import { ProcessEnded } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
 import { parseGoFlags } from "../go/flags.js";
@@ -70,7 +70,7 @@ interface AccountClaims {
 
 const decodeJwtPart = <T>(part = ""): T => JSON.parse(Buffer.from(part, "base64url").toString()) as T;
 
-type IssuerSigningKey = JsonWebKey & { readonly kid: string };
+type IssuerSigningKey = webcrypto.JsonWebKey & { readonly kid: string };
 
 /** Fetches the issuer's discovery document, and then the key set that the document points to. */
 async function fetchSigningKeys(process: Process, iss: string): Promise<IssuerSigningKey[]> {

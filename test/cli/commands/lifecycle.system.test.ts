@@ -146,7 +146,7 @@ describe("a cluster in the background", () => {
     const bystander = spawn("sleep", ["600"]);
     started.push(bystander.pid as number);
     write(path.join(state, "process.json"), JSON.stringify({ pid: bystander.pid, url }));
-    await expect.poll(status).toEqual({ status: "stopped", state });
+    await expect.poll(() => status()).toEqual({ status: "stopped", state });
     expect((await cli("down")).stdout).toBe("mockube is not running\n");
     await detach();
     expect((await (await connect(kubeconfig, true)).request("GET", `${CONFIG_MAPS}/kept`)).code).toBe(200);

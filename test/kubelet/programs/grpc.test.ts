@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer } from "node:http2";
+import { createServer, type ServerHttp2Stream } from "node:http2";
 import { type AddressInfo, connect } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
 import { checkHealth } from "../../../kubelet/prober/grpc.js";
@@ -11,7 +11,7 @@ it.each([
 ])("reports gRPC status %i as %s", async (code, name) => {
   const server = createServer().listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
-  server.on("stream", (stream) => {
+  server.on("stream", (stream: ServerHttp2Stream) => {
     // The probe drops the connection as soon as it has the status.
     stream.on("error", () => {});
     stream.respond({ "grpc-status": code, "grpc-message": "no" }, { endStream: true });

@@ -51,7 +51,7 @@ describe("API server under load", () => {
     // what had been sent before can still be read; then comes the last chunk
     silent.resume();
     await new Promise<void>((resolve) =>
-      silent.on("data", (data) => data.subarray(-5).toString() === "0\r\n\r\n" && resolve()),
+      silent.on("data", (data: Buffer) => data.subarray(-5).toString() === "0\r\n\r\n" && resolve()),
     );
     silent.destroy();
   });

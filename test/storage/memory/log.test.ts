@@ -17,7 +17,6 @@ const open = (limit: number) =>
 describe("an in-memory store", () => {
   it("needs no SQLite", async () => {
     const contents = `
-      process.getBuiltinModule = undefined;
       import { openStore } from "./index.js";
       const store = openStore({ file: ":memory:" });
       await store.write("/a", () => ({ action: "put", encode: () => ({ bytes: Buffer.from("{}") }) }));
@@ -33,7 +32,7 @@ describe("an in-memory store", () => {
     });
     const folder = scratch();
     // from a folder without packages
-    const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module"], {
+    const { stdout, stderr } = spawnSync(process.execPath, ["--no-experimental-sqlite", "--input-type=module"], {
       cwd: folder.path("."),
       input: outputFiles[0].text,
       encoding: "utf8",

@@ -23,15 +23,17 @@ describe("chooseDriver", () => {
     const unloadable = () => () => {
       throw new Error("was compiled against a different Node.js version");
     };
-    const rest = [{ name: "libsql", load: works }] as const;
+    const rest = [{ name: "node:sqlite", load: works }] as const;
     expect(chooseDriver([{ name: "better-sqlite3", load: works }, ...rest]).name).toBe("better-sqlite3");
-    expect(chooseDriver([{ name: "better-sqlite3", load: isMissing("better-sqlite3") }, ...rest]).name).toBe("libsql");
-    expect(chooseDriver([{ name: "better-sqlite3", load: unloadable }, ...rest]).name).toBe("libsql");
+    expect(chooseDriver([{ name: "better-sqlite3", load: isMissing("better-sqlite3") }, ...rest]).name).toBe(
+      "node:sqlite",
+    );
+    expect(chooseDriver([{ name: "better-sqlite3", load: unloadable }, ...rest]).name).toBe("node:sqlite");
   });
 
   it("explains what to install when no driver loads", () => {
-    expect(() => chooseDriver([{ name: "libsql", load: isMissing("libsql") }])).toThrow(
-      /^SQLite is not available: use Node 22\.13 or newer, which includes it, or reinstall mockube with its optional packages, or as the archive or platform wheel \(Cannot find module 'libsql'\)$/,
+    expect(() => chooseDriver([{ name: "node:sqlite", load: isMissing("node:sqlite") }])).toThrow(
+      /^SQLite is not available: this Node lacks it, so reinstall mockube with its optional packages, or as the archive or platform wheel \(Cannot find module 'node:sqlite'\)$/,
     );
   });
 });

@@ -75,13 +75,14 @@ describe("a process that has imported a test helper", () => {
       await attempt(() => get(SERVER, { path: SERVER + "/api/v1" }));
       await attempt(() => fetch(SERVER + "/api/v1", { method: "POST", body: "{}" }));
       await attempt(() => http2.connect(SERVER).on("error", () => {}).request({ ":path": "/api" }));
+      await attempt(() => http2.connect(SERVER).on("error", () => {}).request([":method", "GET", ":path", "/api"]));
       await get(SERVER + "/other-service");`,
       { before },
     );
     const refusal = new RegExp(
       `^mockube refused a request to your own cluster, ${server}\\. .*mockube/register.*=allow$`,
     );
-    expect(lines(output)).toEqual(Array(5).fill(expect.stringMatching(refusal)));
+    expect(lines(output)).toEqual(Array(6).fill(expect.stringMatching(refusal)));
     expect(received).toEqual(["/open", "/open", "/other-service"]);
   });
 
