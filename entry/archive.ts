@@ -29,7 +29,7 @@ export function packArchive(sections: Sections): Buffer {
 
 function readRange(file: number, { start, length }: SectionRange): Buffer | undefined {
   const bytes = Buffer.allocUnsafe(length);
-  for (let filled = 0; filled < length; ) {
+  for (let filled = 0; filled < length;) {
     const count = readSync(file, bytes, filled, length - filled, start + filled);
     if (count === 0) return undefined;
     filled += count;

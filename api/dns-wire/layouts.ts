@@ -19,7 +19,7 @@ const FIELD_BYTES: Readonly<Record<string, number>> = { b: 1, w: 2, l: 4, 6: 6, 
  * numbers must increase, and no block may be empty.
  */
 function skipTypeBitmap(reader: DnsReader, end: number): void {
-  for (let previousWindow = -1; reader.offset < end; ) {
+  for (let previousWindow = -1; reader.offset < end;) {
     const window = reader.octet();
     const length = reader.octet();
     if (window <= previousWindow || length === 0 || length > MAX_WINDOW_BYTES) throw new MalformedMessage();

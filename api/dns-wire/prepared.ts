@@ -47,7 +47,7 @@ interface RecordPosition {
  * Skips the name at `offset`. Returns its end, and whether it has a compression pointer to anywhere but the question.
  */
 function skipName(bytes: Buffer, offset: number): readonly [end: number, pointsToRecord: boolean] {
-  for (let i = offset; ; ) {
+  for (let i = offset; ;) {
     const length = bytes[i];
     if (length === 0) return [i + 1, false];
     if (length >= POINTER) return [i + 2, bytes.readUInt16BE(i) !== POINTER_TO_QUESTION];

@@ -98,7 +98,7 @@ class DnsWriter {
       this.#plainName(name);
       return;
     }
-    for (let labelStart = 0; labelStart < name.length; ) {
+    for (let labelStart = 0; labelStart < name.length;) {
       const earlierOffset = this.#findOrRegisterSuffix(name, labelStart);
       if (earlierOffset !== undefined && mayCompress) {
         this.word(POINTER_TAG | earlierOffset);

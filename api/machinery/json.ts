@@ -63,7 +63,7 @@ const isWhitespace = (code: number): boolean =>
 
 /** Returns the index of the closing quote of the string whose opening quote is at `i`. `text` must be valid JSON. */
 function endOfString(text: string, i: number): number {
-  for (let index = i; ; ) {
+  for (let index = i; ;) {
     index = text.indexOf('"', index + 1);
     let beforeBackslashes = index - 1;
     while (text.charCodeAt(beforeBackslashes) === BACKSLASH) beforeBackslashes--;

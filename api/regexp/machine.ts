@@ -263,7 +263,7 @@ export class RegExpMachine {
     let found: readonly [number, number] | undefined;
     const threads: RegExpThreads = { steps: [], starts: [] };
     let before: Side = from === 0 ? "none" : classifyRune(text.charCodeAt(from - 1));
-    for (let offset = from; ; ) {
+    for (let offset = from; ;) {
       if (!found && (offset === 0 || !this.program.anchored)) {
         threads.steps.push(this.program.start);
         threads.starts.push(offset);

@@ -174,7 +174,7 @@ export async function suspendProcesses(roots: readonly ProcessRoots[]): Promise<
   const spared = new Set(roots.flatMap((root) => root.spared ?? []));
   const deadline = performance.now() + SUSPEND_TIMEOUT_MS;
   // A process can fork just before it stops, so one more scan must confirm that none is left.
-  for (let quietScans = 0; quietScans < 2; ) {
+  for (let quietScans = 0; quietScans < 2;) {
     const active = findContainerProcesses(roots).filter((found) => !spared.has(found.pid) && isActive(found));
     quietScans = active.length === 0 ? quietScans + 1 : 0;
     if (active.length > 0 && performance.now() > deadline) {

@@ -163,7 +163,7 @@ export class Runc {
   /** Waits for the PID file, which appears once the program runs. */
   private async awaitPid(spawned: Spawned, pidFile: string, signal: AbortSignal): Promise<number> {
     const { pauses, leaders } = this.settings;
-    for (let waitedMs = 0; !existsSync(pidFile); ) {
+    for (let waitedMs = 0; !existsSync(pidFile);) {
       if (!leaders.has(spawned.pid))
         throw new Error((await text(spawned.stderr ?? spawned.stdout)).trim() || "runc ended without a message");
       signal.throwIfAborted();

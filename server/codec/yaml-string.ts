@@ -102,7 +102,7 @@ const FIRST_OF_SPACES = /(?<=[^ ]) (?=.)/g;
 function splitIntoRows(line: string, { column, indent }: ScalarPlacement, canEscape: boolean): string[] {
   const separator = canEscape ? FIRST_OF_SPACES : LONE_SPACE;
   const rows: string[] = [];
-  for (let start = 0; start < line.length; ) {
+  for (let start = 0; start < line.length;) {
     const prefix = start > 0 && line[start] === " " ? "\\" : "";
     const occupied = start === 0 ? column : indent + prefix.length;
     separator.lastIndex = start + Math.max(WRAP_COLUMN + 1 - occupied, 0);

@@ -37,7 +37,7 @@ export class ProxyResponseReader {
 
   /** Reads text up to and including `end`. Throws when it is longer than `maxBytes`. */
   async readUntil(end: string, maxBytes: number): Promise<string> {
-    for (let text = ""; text.length < maxBytes; ) {
+    for (let text = ""; text.length < maxBytes;) {
       text += (await this.readBytes(1)).toString("latin1");
       if (text.endsWith(end)) return text;
     }

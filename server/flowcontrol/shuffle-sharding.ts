@@ -10,7 +10,7 @@ export function dealHand(schema: string, flow: string, queues: number, size: num
   const hand: number[] = [];
   const ascending: number[] = [];
   // The hash is a mixed-radix number. Each digit is the rank of a queue among those that are still free.
-  for (let placeValue = 1n; hand.length < size; ) {
+  for (let placeValue = 1n; hand.length < size;) {
     const radix = BigInt(queues - hand.length);
     const rank = Number((hash / placeValue) % radix);
     // There are `queue - i` free queues below the i-th lowest one in the hand.

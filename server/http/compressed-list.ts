@@ -112,7 +112,7 @@ export async function compressList(list: ListParts): Promise<Buffer> {
 }
 
 function* splitIntoGroups(entries: readonly KeyValue[]): Iterable<readonly KeyValue[]> {
-  for (let start = 0; start < entries.length; ) {
+  for (let start = 0; start < entries.length;) {
     let end = start + 1;
     while (end < entries.length && end - start < MAX_ITEMS && !endsGroup(entries[end - 1])) end++;
     yield entries.slice(start, end);

@@ -191,7 +191,7 @@ export class DiskFile extends DiskNode implements FileNode {
         const mayHaveHoles = blocks * STAT_BLOCK_BYTES < fileSize;
         if (bytes.length > 0 && (end > fileSize || mayHaveHoles)) disk.assertRoom(bytes.length);
         resize(fileSize, Math.max(fileSize, end), () => {
-          for (let written = 0; written < bytes.length; )
+          for (let written = 0; written < bytes.length;)
             written += writeSync(file.fd, bytes, written, bytes.length - written, from + written);
         });
         return end;

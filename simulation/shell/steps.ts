@@ -17,7 +17,7 @@ export function runCoroutine<T>(steps: Steps<T>): T | Promise<T> {
 }
 
 async function resume<T>(steps: Steps<T>, first: Promise<unknown>): Promise<T> {
-  for (let promise = first; ; ) {
+  for (let promise = first; ;) {
     let next: IteratorResult<Promise<unknown>, T>;
     try {
       const result = await promise;

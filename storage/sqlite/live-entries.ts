@@ -138,7 +138,7 @@ class LiveKeyReader {
       .prepare(`SELECT json_quote(max(key)), sum(deleted = 0) FROM (${newestRowsQuery("<")})`)
       .raw();
     const lazyRanges: LazyKeyRange[] = [];
-    for (let after = prefix; ; ) {
+    for (let after = prefix; ;) {
       const [lastKeyJson, liveCount] = countStatement.get(after, prefixEnd(prefix)) as [string, number];
       // The key is selected as JSON, because some drivers truncate strings at a NUL byte.
       const last = JSON.parse(lastKeyJson) as string | null;

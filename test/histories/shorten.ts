@@ -13,7 +13,7 @@ export function shorten(history: History, { rule }: Violation): History {
     violationsOf({ ...history, operations }).some((violation) => violation.rule === rule);
   let { operations } = history;
   for (let size = operations.length >> 1; size >= 1; size >>= 1)
-    for (let at = 0; at < operations.length; ) {
+    for (let at = 0; at < operations.length;) {
       const rest = [...operations.slice(0, at), ...operations.slice(at + size)];
       if (isBroken(rest)) operations = rest;
       else at += size;

@@ -16,7 +16,7 @@ async function withoutNeedless<T>(
 ): Promise<readonly T[]> {
   let kept = items;
   for (let size = kept.length >> 1; size >= 1; size >>= 1)
-    for (let at = 0; at < kept.length; ) {
+    for (let at = 0; at < kept.length;) {
       const rest = kept.toSpliced(at, size);
       if (await stillFails(rest)) kept = rest;
       else at += size;

@@ -295,7 +295,7 @@ export function storeContract(name: string, open: () => Store): void {
         const pages: string[] = [];
         const left: number[] = [];
         const at = store.revision;
-        for (let after: string | undefined; ; ) {
+        for (let after: string | undefined; ;) {
           const page = store.list("/p/", { from: after && `${after}\0`, limit: 10, at });
           expect(page.revision).toBe(at);
           pages.push(...contents(page.entries));

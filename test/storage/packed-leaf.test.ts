@@ -68,7 +68,7 @@ describe("a store with thousands of packed entries", () => {
         expect(store.count(prefix)).toBe(there.length);
         // page by page, as clients do it
         const pages: KeyValue[] = [];
-        for (let from: string | undefined = prefix; from; ) {
+        for (let from: string | undefined = prefix; from;) {
           const { entries, remaining }: { entries: readonly KeyValue[]; remaining: number } = store.list(prefix, {
             from,
             limit: 97,

@@ -242,7 +242,7 @@ export function parseBitString(content: Buffer): Buffer {
 export function parseOid(content: Buffer): string {
   if (content.length === 0) throw syntaxError("zero length OBJECT IDENTIFIER");
   const arcs: number[] = [];
-  for (let offset = 0; offset < content.length; ) {
+  for (let offset = 0; offset < content.length;) {
     const [arc, end] = readBase128(content, offset);
     arcs.push(arc);
     offset = end;

@@ -111,7 +111,7 @@ async function fill(
   onChunk: (chunk: Uint8Array) => void,
 ): Promise<void> {
   for (const chunk of chunksOf(parts)) {
-    for (let filled = 0; filled < chunk.length; ) {
+    for (let filled = 0; filled < chunk.length;) {
       const { bytesRead } = await file.read(chunk, filled, chunk.length - filled, null);
       if (bytesRead === 0) throw damagedError();
       filled += bytesRead;

@@ -205,7 +205,7 @@ export class SimulatedRestore {
     // An endless container, such as one with a loop in the background, hardly runs unless something waits for it.
     await Promise.all(this.listLackingPrograms().map((program) => program.whenIdle("brief")));
     const deadline = activity.tasksDone + BUDGETS.component;
-    for (let isQuiet = false; !isQuiet && this.returning.size > 0; ) {
+    for (let isQuiet = false; !isQuiet && this.returning.size > 0;) {
       const { tasksDone } = activity;
       // Other waiters wake in the same turn, and may start more work.
       isQuiet = (await activity.whenBlocked("component")) && activity.tasksDone === tasksDone;

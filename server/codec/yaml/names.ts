@@ -32,7 +32,7 @@ function readUri(text: YamlText, start: number, handle?: string): YamlLexeme {
   const end = text.expect(URI, start, "did not find expected tag URI");
   const raw = text.chars.slice(start, end);
   if (!raw.includes("%")) return { end, value: raw, handle };
-  for (let index = raw.indexOf("%"); index >= 0; )
+  for (let index = raw.indexOf("%"); index >= 0;)
     index = raw.indexOf("%", skipEscapedCharacter(text, start + index) - start);
   const bytes = raw.replace(/%(..)/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
   return { end, value: Buffer.from(bytes, "latin1").toString(), handle };

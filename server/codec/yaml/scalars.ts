@@ -167,7 +167,7 @@ function detectMargin(text: YamlText, start: number): number {
 
 /** Finds the first content that stands left of the margin, or else the end of the text. */
 function findBlockEnd(text: YamlText, start: number, margin: number): number {
-  for (let lineStart = start; lineStart < text.length; ) {
+  for (let lineStart = start; lineStart < text.length;) {
     const content = text.skip(SPACES, lineStart);
     const lineEnd = text.skip(REST_OF_LINE, content);
     if (content < lineEnd && content - lineStart < margin)

@@ -50,7 +50,7 @@ export const regexSearch =
       scannedTo = index;
       return column;
     };
-    for (let index = 0; index <= text.length; ) {
+    for (let index = 0; index <= text.length;) {
       const match: RegexMatch | undefined = regex.find(text, index);
       if (!match) break;
       found.push([columnOf(match.start), columnOf(match.end)]);

@@ -33,7 +33,7 @@ export const split: Program = async (process) => {
   let output: ReturnType<typeof openOutputFile> | undefined;
   const roomInFile = new InputCountdown(0, inBytes);
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-    for (let from = 0; from < bytes.length; ) {
+    for (let from = 0; from < bytes.length;) {
       if (roomInFile.remaining === 0) {
         output?.close();
         output = openOutputFile(process, prefix + suffix(fileCount++, suffixLength));

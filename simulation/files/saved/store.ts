@@ -136,7 +136,7 @@ export class ChangeStore {
     callHost(() => {
       const fd = openSync(join(this.folder, name), "r+");
       try {
-        for (let written = 0; written < bytes.length; )
+        for (let written = 0; written < bytes.length;)
           written += writeSync(fd, bytes, written, bytes.length - written, position + written);
       } finally {
         closeSync(fd);

@@ -30,7 +30,7 @@ export class CommandTransfer {
   }
 
   onUnread(source: ByteSource | undefined, length: number): void {
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       const last = this.input.at(-1);
       if (!last || last.source !== source) return;
       const count = Math.min(left, last.bytes.length);

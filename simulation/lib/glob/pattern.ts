@@ -112,7 +112,7 @@ export function parsePatternCharacter(
 
 export const compileGlob = memoizeRecent((text): GlobPattern => {
   const segments: PatternCharacter[][] = [[]];
-  for (let index = 0; index < text.length; ) {
+  for (let index = 0; index < text.length;) {
     if (text[index] === "*") {
       segments.push([]);
       index++;

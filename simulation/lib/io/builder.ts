@@ -36,7 +36,7 @@ export class TextBuilder {
 /** Converts a text in chunks of whole code points, with pauses between them. */
 export function* convertInChunks(text: string, convert: (chunk: string) => string): Pausable<string> {
   const result = new TextBuilder();
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     const splitsPair = (text.codePointAt(start + CHUNK_LENGTH - 1) ?? 0) > 0xffff;
     const end = start + CHUNK_LENGTH + Number(splitsPair);
     result.add(convert(text.slice(start, end)));

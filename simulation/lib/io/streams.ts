@@ -138,7 +138,7 @@ export async function* takeBytes(
   length: number,
   onEarlyEof = (): void => {},
 ): AsyncGenerator<Uint8Array, void> {
-  for (let remaining = length; remaining > 0; ) {
+  for (let remaining = length; remaining > 0;) {
     const bytes = await input.read();
     if (!bytes) return onEarlyEof();
     input.unread(bytes.subarray(remaining));

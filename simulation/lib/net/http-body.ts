@@ -21,7 +21,7 @@ export const sizeOf = (body: WebBody = ""): number =>
   typeof body === "string" ? Buffer.byteLength(body) : body.length;
 
 function* readPieces(handle: Handle, length: number): Generator<Uint8Array> {
-  for (let remaining = length; remaining > 0; ) {
+  for (let remaining = length; remaining > 0;) {
     const piece = handle.read(Math.min(remaining, PIECE_BYTES));
     // The file has shrunk since its length was announced.
     if (piece.length === 0) throw new SystemError("EIO");

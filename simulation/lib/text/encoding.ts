@@ -33,7 +33,7 @@ function codePointAt(bytes: Uint8Array, offset: number, length: number): number 
 function decodeWithInvalidBytes(bytes: Uint8Array): string {
   const units = Buffer.alloc(2 * bytes.length);
   let end = 0;
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     const length = sequenceLength(bytes[offset]);
     const code = codePointAt(bytes, offset, length);
     if (code > 0xffff) end += units.write(String.fromCodePoint(code), end, "utf16le");

@@ -124,7 +124,7 @@ class GroupSearch {
       );
     // For `+` and `*`, repeat the group until it reaches no new position.
     const found = matchOnce(from);
-    for (let frontier: MatchPositions = found; frontier.size > 0; ) {
+    for (let frontier: MatchPositions = found; frontier.size > 0;) {
       frontier = new Set([...matchOnce(frontier)].filter((at) => !found.has(at)));
       for (const at of frontier) found.add(at);
     }

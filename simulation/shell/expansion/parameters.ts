@@ -98,7 +98,7 @@ function replacePattern(text: string, pattern: GlobPattern, replacement: string,
   }
   const result = new TextBuilder();
   let from = 0;
-  for (let index = 0; index < text.length; ) {
+  for (let index = 0; index < text.length;) {
     const end = prefixEnd(pattern, text, index, LONGEST);
     // -2 means that the pattern cannot match at any later position either.
     if (end === -2) break;

@@ -131,7 +131,7 @@ export function expandHistoryEvents(
   let quote = openQuote;
   let isExpanded = false;
   let isPrintOnly = false;
-  for (let index = 0; index < line.length; ) {
+  for (let index = 0; index < line.length;) {
     const event = matchEvent(line, index, quote);
     if (!event) {
       const char = line[index];

@@ -28,7 +28,7 @@ export function cutIntoChunks(seed: number, text: string): Buffer[] {
   const bytes = Buffer.from(text);
   const maxLength = [1, 8, 64, bytes.length][Math.floor(random() * 4)];
   const chunks: Buffer[] = [];
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const lineEnd = bytes.indexOf("\n", start) + 1;
     const end = lineEnd > 0 && random() < 0.2 ? lineEnd : start + 1 + Math.floor(random() * maxLength);
     chunks.push(bytes.subarray(start, end));

@@ -143,7 +143,7 @@ describe("protobuf over HTTP", () => {
     await request("POST", CONFIG_MAPS, configMap("w", {}));
     const frames = (bytes: Buffer): Buffer[] => {
       const out: Buffer[] = [];
-      for (let at = 0; at + 4 <= bytes.length; ) {
+      for (let at = 0; at + 4 <= bytes.length;) {
         const end = at + 4 + bytes.readUInt32BE(at);
         if (end > bytes.length) break;
         out.push(bytes.subarray(at + 4, end));

@@ -44,7 +44,7 @@ export function wordForward(lines: TextLines, { line, column }: TextPosition, is
 /** Finds the start of the current or previous word, for `b`. An empty line counts as a word. */
 export function wordBack(lines: TextLines, { line, column }: TextPosition, isBig: boolean): TextPosition {
   let index = column;
-  for (let i = line; ; ) {
+  for (let i = line; ;) {
     const text = lines[i];
     while (index > 0 && isBlank(text[index - 1])) index--;
     if (index > 0) {

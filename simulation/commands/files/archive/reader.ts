@@ -33,7 +33,7 @@ async function skip(input: ProgramInput, length: number): Promise<void> {
 /** Parses the records of a pax extended header, such as `25 path=a/long/name\n`. */
 function parsePaxRecords(text: Buffer): ReadonlyMap<string, string> {
   const records = new Map<string, string>();
-  for (let index = 0; index < text.length; ) {
+  for (let index = 0; index < text.length;) {
     const space = text.indexOf(" ", index);
     const length = Number(text.toString("latin1", index, space));
     if (space < 0 || !(length > space - index)) break;

@@ -19,7 +19,7 @@ function findNextMatch(search: GrepSearch, line: string, from: number): RegexMat
 const indexAfter = ({ start, end }: RegexMatch): number => (end > start ? end : end + 1);
 
 function findNonEmptyMatch(search: GrepSearch, line: string, from: number): RegexMatch | undefined {
-  for (let index = from; index <= line.length; ) {
+  for (let index = from; index <= line.length;) {
     const match = findNextMatch(search, line, index);
     if (!match || match.end > match.start) return match;
     index = indexAfter(match);
@@ -41,7 +41,7 @@ function highlightMatches(search: GrepSearch, line: string): string {
   if (!hasColours) return line;
   let text = "";
   let from = 0;
-  for (let index = 0; index <= line.length; ) {
+  for (let index = 0; index <= line.length;) {
     const match = findNextMatch(search, line, index);
     if (!match) break;
     text += line.slice(from, match.start) + paint(line.slice(match.start, match.end));

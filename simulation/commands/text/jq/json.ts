@@ -200,7 +200,7 @@ function punctuation({ keys, items, written }: OpenContainer, depth: number, lay
 export function* formatJson(root: JqJson, layout: JsonLayout = {}, chunkLength = 16_384): Generator<string> {
   const open: OpenContainer[] = [];
   let text = "";
-  for (let value: JqJson | undefined = root; ; ) {
+  for (let value: JqJson | undefined = root; ;) {
     if (typeof value === "object" && value !== null) {
       open.push(openContainer(value, layout));
       text += isArray(value) ? "[" : "{";

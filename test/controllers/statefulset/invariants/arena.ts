@@ -108,7 +108,7 @@ export class Arena {
   /** Plays kubelet, collector and clock until nothing is left to do; `between` comes before each step. */
   async converge(between?: () => Promise<void>): Promise<void> {
     await this.step("look", () => {});
-    for (let idle = 0; ; ) {
+    for (let idle = 0; ;) {
       await between?.();
       const task = this.tasks()[0];
       if (task) {
