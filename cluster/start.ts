@@ -3,7 +3,6 @@ import path from "node:path";
 import { manualClock, systemClock } from "../client/clock/clock.js";
 import { steadyClock } from "../client/clock/steady-clock.js";
 import type { Clock } from "../client/component/types.js";
-import { createDeferred } from "../client/helpers/deferred.js";
 import { createShutdownStack, type ShutdownStack } from "../client/helpers/shutdown-stack.js";
 import { createClient } from "../client/index.js";
 import {
@@ -130,9 +129,9 @@ class ClusterStartup {
   private readonly onProgress: (step: string) => void;
   private readonly onNotice: (notice: string) => void;
   private readonly hasObjectsToImport: boolean;
-  private readonly folderLost = createDeferred();
-  private readonly componentsStarted = createDeferred();
-  private readonly ready = createDeferred();
+  private readonly folderLost = Promise.withResolvers<void>();
+  private readonly componentsStarted = Promise.withResolvers<void>();
+  private readonly ready = Promise.withResolvers<void>();
   private isReady = false;
   private realImages: ControlPlane["config"]["realImages"];
   private lostFolderError: Error | undefined;
@@ -276,7 +275,7 @@ class ClusterStartup {
     // Skip cleanup and rollback, because another cluster may own the folder now.
     this.removeNewFiles = undefined;
     this.upgrade = undefined;
-    this.folderLost.fulfill();
+    this.folderLost.resolve();
   }
 
   /** Returns the domain of an existing cluster, or records that of a new one. */
@@ -404,7 +403,7 @@ class ClusterStartup {
       onProgress: progress,
       start: deferredStart?.startComponents,
     });
-    this.componentsStarted.fulfill();
+    this.componentsStarted.resolve();
     await publishPorts(plane, this.onNotice);
     const { kind } = launcherSettings(options);
     if (kind?.portMappings.length)
@@ -449,7 +448,7 @@ class ClusterStartup {
     if (isFirstStart) await store.compact(store.revision);
     assertFolderOwned(store);
     this.isReady = true;
-    this.ready.fulfill();
+    this.ready.resolve();
 
     const kubeconfigFiles = kubeconfigDestinations({ kubeconfig: this.options.kubeconfig, state: folder });
     const contexts = await this.writeConnectionFiles(kubeconfigFiles, adminConnection(plane.config, port), state);

@@ -87,8 +87,7 @@ class DnsMetric<T extends Counter | Histogram> implements MetricFamily {
 
   get(labels: MetricLabels): T {
     const key = labelText(labels);
-    const series = this.#series.get(key) ?? { labels, collector: this.createCollector() };
-    this.#series.set(key, series);
+    const series = this.#series.getOrInsertComputed(key, () => ({ labels, collector: this.createCollector() }));
     return series.collector;
   }
 

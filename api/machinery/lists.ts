@@ -28,18 +28,6 @@ export function contains(list: readonly unknown[], item: unknown): boolean {
   return set.has(item);
 }
 
-/** Like `Map.groupBy`, which Node 20 lacks. Groups are ordered by their first item. */
-export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group) group.push(item);
-    else groups.set(key, [item]);
-  }
-  return groups;
-}
-
 /** Returns the items in random order. `random` must return a number in [0, 1). */
 export function shuffled<T>(items: readonly T[], random: () => number): T[] {
   const mixed = [...items];

@@ -8,7 +8,6 @@ import { randomBytes } from "node:crypto";
 import { closeSync, existsSync, openSync, readFileSync, renameSync, writeSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { createDeferred } from "../../client/helpers/deferred.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { LOG_FILE } from "../../cluster/state/cleanup.js";
 import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";
@@ -60,11 +59,11 @@ export function findLauncher(): Launcher | undefined {
 
   let isReported = false;
   let isAbandoned = false;
-  const abandoned = createDeferred();
+  const abandoned = Promise.withResolvers<void>();
   const config = new Promise<FlagValues | undefined>((resolve, reject) => {
     const abandon = (): void => {
       isAbandoned = true;
-      abandoned.fulfill();
+      abandoned.resolve();
       reject(new UserError("the start was interrupted"));
     };
     if (!process.connected) abandon();

@@ -1,6 +1,4 @@
 /** Lets a command stop its cluster after its terminal has been closed. */
-import { closeSync } from "node:fs";
-import { isatty } from "node:tty";
 
 const listeners = new Set<() => void>();
 let isListening = false;
@@ -15,11 +13,7 @@ function hangUp(): void {
 
 function listen(): void {
   isListening = true;
-  const terminals = [0, 1, 2].filter((fd) => isatty(fd));
-  process.on("SIGHUP", hangUp).on("exit", () => {
-    // At its exit, Node 20 aborts if it cannot reset a terminal. It skips a descriptor that is closed.
-    if (hasHungUp) for (const fd of terminals) if (!isatty(fd)) closeSync(fd);
-  });
+  process.on("SIGHUP", hangUp);
 }
 
 /**

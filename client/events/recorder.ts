@@ -38,12 +38,7 @@ export function createRecorders(deps: RecorderDeps): (component: string, host?: 
   const recorders = new Map<string, EventRecorder>();
   return (component, host) => {
     const id = `${component}\u0000${host ?? ""}`;
-    let recorder = recorders.get(id);
-    if (!recorder) {
-      recorder = createRecorder(deps, component, host);
-      recorders.set(id, recorder);
-    }
-    return recorder;
+    return recorders.getOrInsertComputed(id, () => createRecorder(deps, component, host));
   };
 }
 

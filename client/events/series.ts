@@ -114,8 +114,7 @@ class EventSeriesWriter {
     existingRecord.lastSeenAt = now;
     this.seen.delete(key);
     this.seen.set(key, existingRecord);
-    const series = this.ongoing.get(existingRecord) ?? { occurrence, count: 1 };
-    this.ongoing.set(existingRecord, series);
+    const series = this.ongoing.getOrInsertComputed(existingRecord, () => ({ occurrence, count: 1 }));
     series.count++;
     if (!series.written || now - series.written.at >= REFRESH_MS) this.writeSeries(existingRecord, series);
     this.scheduleFinish();

@@ -168,8 +168,7 @@ class ComponentNotes implements DecisionNotes {
     const reconciledObject = objectForKey(this.kind, key);
     const decisions = statements.slice(0, MAX_STATEMENTS).map((statement): ControllerDecision => {
       const since = statement.since ?? previous?.find((earlier) => isSameStatement(earlier, statement))?.since ?? now;
-      // Use Object.assign, because with a spread, Node 20 would create a separate V8 hidden class for each decision.
-      return Object.assign({}, statement, { by: this.by, reconciledObject, since });
+      return { ...statement, by: this.by, reconciledObject, since };
     });
 
     if (!previous && this.decisions.size >= this.maxKeys) {

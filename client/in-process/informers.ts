@@ -33,11 +33,10 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
   return {
     informer<T extends ApiObject>(ref: ResourceRef): Informer<T> {
       const id = gvrKey(ref);
-      let informer = informers.get(id);
-      if (!informer) {
-        informer = new StoreInformer(services, findKindToWatch(services, ref), initialSync);
-        informers.set(id, informer);
-      }
+      const informer = informers.getOrInsertComputed(
+        id,
+        () => new StoreInformer(services, findKindToWatch(services, ref), initialSync),
+      );
       return informer as unknown as Informer<T>;
     },
     stop() {

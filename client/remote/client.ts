@@ -197,8 +197,7 @@ class RemoteResourceClient implements ResourceClient {
   private async withObjectLock<T>(namespace: string, name: string, work: () => Promise<T>): Promise<T> {
     const { locks } = this.shared;
     const path = resourcePath(this.ref, namespace, name);
-    const lock = locks.get(path) ?? { limiter: createLimiter(), users: 0 };
-    locks.set(path, lock);
+    const lock = locks.getOrInsertComputed(path, () => ({ limiter: createLimiter(), users: 0 }));
     lock.users++;
     try {
       return await lock.limiter(work);

@@ -48,12 +48,9 @@ export class RemoteInformer extends IndexedInformer {
   #sorted(namespace: string): readonly ApiObject[] {
     const byName = this.#objects.get(namespace);
     if (!byName) return NONE;
-    let sorted = this.#listCache.get(namespace);
-    if (!sorted) {
-      sorted = [...byName].sort(([a], [b]) => compareKeys(a, b)).map(([, object]) => object);
-      this.#listCache.set(namespace, sorted);
-    }
-    return sorted;
+    return this.#listCache.getOrInsertComputed(namespace, () =>
+      [...byName].sort(([a], [b]) => compareKeys(a, b)).map(([, object]) => object),
+    );
   }
 
   protected *entries(): Generator<[string, ApiObject]> {

@@ -6,7 +6,6 @@
 
 import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
 import { BUDGETS } from "../../api/machinery/budgets.js";
-import { createDeferred } from "../../client/helpers/deferred.js";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { DeferredInitialSync } from "../../client/in-process/deferred-initial-sync.js";
 import { forEachYielding, scheduleTask } from "../../server/cooperative-tasks.js";
@@ -57,12 +56,12 @@ export interface DeferredStarter extends DeferredStart {
  */
 export function createDeferredStart(store: Store, ready: Promise<void>, shutdown: ShutdownStack): DeferredStarter {
   const initialSync = new DeferredInitialSync(store);
-  const acceptingWork = createDeferred();
-  const finished = createDeferred();
+  const acceptingWork = Promise.withResolvers<void>();
+  const finished = Promise.withResolvers<void>();
   let isStopped = false;
   const finish = (): void => {
-    acceptingWork.fulfill();
-    finished.fulfill();
+    acceptingWork.resolve();
+    finished.resolve();
   };
 
   /** Performs the steps one at a time, by advancing their iterator. No step runs once the cluster is stopping. */
@@ -92,7 +91,7 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
     const components = [...componentStartSteps(plane)];
     // Controllers that read every kind (`readsAllKinds`) start last, after the others have handled new work.
     await startEach(components.filter(({ readsAllKinds }) => !readsAllKinds));
-    acceptingWork.fulfill();
+    acceptingWork.resolve();
     if (isStopped) return;
 
     await new Promise<void>((resolve) => activity.defer(resolve, BUDGETS.initialSync));

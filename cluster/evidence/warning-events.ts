@@ -22,8 +22,7 @@ const searchesByStore = new WeakMap<Services["store"], Map<string, WarningSearch
 export function listWarningEvents({ kinds, store }: Services, namespace = ""): Event[] {
   const kind = kinds.findKind("", "v1", "Event");
   if (!kind) return [];
-  const searches = searchesByStore.get(store) ?? new Map<string, WarningSearch>();
-  searchesByStore.set(store, searches);
+  const searches = searchesByStore.getOrInsertComputed(store, () => new Map());
   const last = searches.get(namespace);
 
   const { entries, revision } = store.list(storagePrefix(kind) + (namespace && `${namespace}/`));

@@ -9,8 +9,7 @@ export class BackendBalancer {
     let totalWeight = 0;
     const candidates = backends.flatMap((backend) => {
       const { weight = 1 } = backend;
-      const state = this.states.get(backend) ?? { credit: 0, turns: 0 };
-      this.states.set(backend, state);
+      const state = this.states.getOrInsertComputed(backend, () => ({ credit: 0, turns: 0 }));
       state.credit += weight;
       totalWeight += weight;
       return weight > 0 ? { backend, state } : [];

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { TLSSocket } from "node:tls";
-import { H2cDecliningRequest } from "../../api/http/h2c.js";
+import { shouldUpgradeCallback } from "../../api/http/h2c.js";
 import type { Gateway, GatewayRoute } from "../../api/kinds/gateway-api.js";
 import { keyOf } from "../../client/api.js";
 import type { Controller } from "../../client/controller/types.js";
@@ -164,10 +164,7 @@ export class Gateways {
     };
     const serve = (request: IncomingMessage, response: ServerResponse): void =>
       void respond(request, response).catch(() => response.destroy());
-    const server = createServer(
-      { keepAliveTimeout: 0, requestTimeout: 0, IncomingMessage: H2cDecliningRequest },
-      serve,
-    );
+    const server = createServer({ keepAliveTimeout: 0, requestTimeout: 0, shouldUpgradeCallback }, serve);
     routeUpgrades(server, serve);
     return server;
   }

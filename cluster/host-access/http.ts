@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
-import { type Duplex, pipeline, type Readable } from "node:stream";
+import { type Duplex, pipeline, Readable } from "node:stream";
 import { connect as connectTls } from "node:tls";
 import { createBrotliDecompress, createUnzip } from "node:zlib";
 import { sendHttpRequest } from "../../api/http/outgoing.js";
@@ -37,20 +37,7 @@ function toResponse(message: IncomingMessage, method: string): Response {
 
   const hasBody = method !== "HEAD" && !NULL_BODY_STATUSES.includes(status);
   if (!hasBody) message.resume();
-  return new Response(hasBody ? toWebStream(decodedBody(message)) : null, { status, statusText, headers });
-}
-
-/** Used instead of `Readable.toWeb`, which is experimental in Node 20. */
-function toWebStream(source: Readable): ReadableStream<Uint8Array> {
-  const chunks = source[Symbol.asyncIterator]();
-  return new ReadableStream({
-    async pull(controller) {
-      const { done, value } = await chunks.next();
-      if (done) controller.close();
-      else controller.enqueue(value);
-    },
-    cancel: () => void source.destroy(),
-  });
+  return new Response(hasBody ? Readable.toWeb(decodedBody(message)) : null, { status, statusText, headers });
 }
 
 /** Sends a request, and resolves when the response's headers have arrived. The connection closes with the response. */

@@ -5,7 +5,7 @@ import { createServer as createSecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { createSecureContext, type SecureContext } from "node:tls";
-import { H2cDecliningRequest } from "../../api/http/h2c.js";
+import { shouldUpgradeCallback } from "../../api/http/h2c.js";
 import { SECRETS } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
@@ -28,7 +28,6 @@ export { ensureIngressClass } from "./status.js";
 
 /** Ingress ports accept only local clients, even if the API server listens on other addresses. */
 const HOST = "127.0.0.1";
-const SERVER_OPTIONS = { IncomingMessage: H2cDecliningRequest };
 
 async function listenOnHost(server: Server, port: number): Promise<number> {
   await assertNoListener(HOST, port);
@@ -137,10 +136,13 @@ export async function openIngress(
       }
     };
     securePort = await startServer("https", tlsPort, (serve) =>
-      createSecureServer({ ...SERVER_OPTIONS, cert, key, SNICallback }, serve),
+      createSecureServer({ shouldUpgradeCallback, cert, key, SNICallback }, serve),
     );
   }
-  return { port: await startServer("http", port, (serve) => createServer(SERVER_OPTIONS, serve)), tlsPort: securePort };
+  return {
+    port: await startServer("http", port, (serve) => createServer({ shouldUpgradeCallback }, serve)),
+    tlsPort: securePort,
+  };
 }
 
 /** Tutorials forward port 8080 themselves. */

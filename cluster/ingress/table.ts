@@ -149,9 +149,7 @@ function addPath(site: IngressHostBuilder, ingress: Ingress, { path = "/", pathT
 export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<string, IngressHost> {
   const sites = new Map<string, IngressHostBuilder>();
   const getOrAddHost = (host: string): IngressHostBuilder => {
-    const site = sites.get(host) ?? { paths: [], redirectsToHttps: false };
-    sites.set(host, site);
-    return site;
+    return sites.getOrInsertComputed(host, () => ({ paths: [], redirectsToHttps: false }));
   };
 
   for (const ingress of ingresses.toSorted((a, b) => (creationSortKey(a) < creationSortKey(b) ? -1 : 1))) {

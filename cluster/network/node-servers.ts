@@ -66,9 +66,7 @@ export function createNodeServers(
     };
   };
   const getOrCreateServer = (name: string): KubeletServer => {
-    const server = servers.get(name) ?? createKubeletServer(() => buildKubeletHost(name), options);
-    servers.set(name, server);
-    return server;
+    return servers.getOrInsertComputed(name, () => createKubeletServer(() => buildKubeletHost(name), options));
   };
 
   const listeners = new Map<number, (connection: InProcessConnection) => void>();

@@ -8,7 +8,6 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { hasFiles } from "../../client/disks/disk-folders.js";
-import { createDeferred } from "../../client/helpers/deferred.js";
 import { copyAtOnce, type VolumeCopier } from "../../controllers/volume/provisioner/snapshot-folders.js";
 import type { CopyTree } from "../../host/files/copy-tree.js";
 import { removeTemporaryFolder, reserveTempPath } from "../../host/temporary/index.js";
@@ -77,7 +76,7 @@ async function copyRealFiles<T>(
   if (lifecycle.isStopping) throw clusterStoppedError(lifecycle.stopCause);
   const scratch = steps.createScratch();
   const stopped = new AbortController();
-  const ended = createDeferred();
+  const ended = Promise.withResolvers<void>();
   const stop = (): Promise<void> => {
     stopped.abort(clusterStoppedError(lifecycle.stopCause));
     return ended.promise;
@@ -101,7 +100,7 @@ async function copyRealFiles<T>(
       config.log.warn({ error: String(error) }, "failed to remove the leftover files of a copy"),
     );
     lifecycle.dependents.delete(stop);
-    ended.fulfill();
+    ended.resolve();
   }
 }
 

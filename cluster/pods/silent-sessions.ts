@@ -3,7 +3,6 @@
  * returns or is removed, or when the kubelets stop.
  */
 import { Duplex } from "node:stream";
-import { createDeferred } from "../../client/helpers/deferred.js";
 import type { NetworkFaults } from "../../kubelet/faults/network.js";
 import type { PodReference } from "../../server/streams/port-streams.js";
 import type {
@@ -16,19 +15,19 @@ import { silencePeer } from "../../simulation/kernel/network/stalls.js";
 
 /** `onLoss` is called before any container of the node has ended. */
 function watchPower(faults: NetworkFaults, node: string, onLoss = (): void => {}): PowerWatch {
-  const lost = createDeferred();
-  const silenceEnded = createDeferred();
+  const lost = Promise.withResolvers<void>();
+  const silenceEnded = Promise.withResolvers<void>();
   let isLost = false;
   const update = (): void => {
     if (isLost === faults.isNodePoweredOff(node)) return;
     if (isLost) {
       close();
-      silenceEnded.fulfill();
+      silenceEnded.resolve();
       return;
     }
     isLost = true;
     onLoss();
-    lost.fulfill();
+    lost.resolve();
   };
   const close = faults.onChange(update);
   update();
@@ -52,7 +51,7 @@ function silenceSession(session: ContainerSession, power: PowerWatch, node: stri
 }
 
 function silenceLog(log: LogStream, power: PowerWatch): LogStream {
-  const ended = createDeferred();
+  const ended = Promise.withResolvers<void>();
   return {
     async *[Symbol.asyncIterator]() {
       try {
@@ -64,7 +63,7 @@ function silenceLog(log: LogStream, power: PowerWatch): LogStream {
     },
     end() {
       power.close();
-      ended.fulfill();
+      ended.resolve();
       log.end();
     },
   };

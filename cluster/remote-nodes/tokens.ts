@@ -129,8 +129,7 @@ export function createRemoteTokens({ client, clock, log, isRunning }: RemoteToke
 
   const getOrRequestToken = (pod: Pod, audience: string | undefined, seconds: number): CachedToken => {
     const key = `${pod.metadata.uid}/${seconds}/${audience ?? ""}`;
-    const entry = cache.get(key) ?? { key, pod, audience, seconds, renewAt: 0 };
-    cache.set(key, entry);
+    const entry = cache.getOrInsertComputed(key, () => ({ key, pod, audience, seconds, renewAt: 0 }));
     // A request is due if the entry is new, or if its renewal timer is late because the machine was asleep.
     if (clock.now() > entry.renewAt) entry.awaited = renew(entry);
     return entry;

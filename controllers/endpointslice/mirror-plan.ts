@@ -2,7 +2,6 @@
 
 import type { EndpointAddress, EndpointPort, EndpointSubset, Endpoints } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
-import { groupBy } from "../../api/machinery/lists.js";
 import { sumBy } from "../runtime/collections.js";
 import type { SlicePort } from "../runtime/endpoints/hash.js";
 import { LAST_CHANGE_TRIGGER_TIME } from "../runtime/endpoints/pods.js";
@@ -140,8 +139,8 @@ export function planMirror(endpoints: Endpoints | undefined, existing: readonly 
   if (!endpoints) return { create: [], update: [], delete: [...existing], warnings: [] };
   const subsets = repackSubsets(endpoints.subsets ?? []).map(mirrorSubset);
   const groups = subsets.flatMap((subset) => subset.groups);
-  const wanted = groupBy(groups, ({ type, ports }) => type + portsKey(ports));
-  const present = groupBy(existing, ({ addressType, ports }) => addressType + portsKey(ports));
+  const wanted = Map.groupBy(groups, ({ type, ports }) => type + portsKey(ports));
+  const present = Map.groupBy(existing, ({ addressType, ports }) => addressType + portsKey(ports));
   const changes = [...new Set([...wanted.keys(), ...present.keys()])].map((key) =>
     planGroup(endpoints, wanted.get(key)?.reduce(mergeGroups), present.get(key) ?? []),
   );

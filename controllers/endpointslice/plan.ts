@@ -5,7 +5,6 @@
 
 import type { Node, Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
-import { groupBy } from "../../api/machinery/lists.js";
 import type { SlicePort } from "../runtime/endpoints/hash.js";
 import { endpointHostname, findPort, isReady, podIPs, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 import { withHints } from "./hints.js";
@@ -129,7 +128,7 @@ function planFamily(
 ): SliceChanges {
   const foreign = existing.filter((slice) => !isOwnedBy(slice, service));
   const owned = existing.filter((slice) => isOwnedBy(slice, service));
-  const ownedByPorts = groupBy(owned, (slice) => portsKey(slice.ports));
+  const ownedByPorts = Map.groupBy(owned, (slice) => portsKey(slice.ports));
   const obsolete = [...ownedByPorts].flatMap(([key, slices]) => (groups.has(key) ? [] : slices));
   const placements = [...groups].map(([key, members]) => {
     const endpoints = members
@@ -167,7 +166,7 @@ export function planSlices(input: SlicePlanInput): SlicePlan {
   const { service, zoneShares } = input;
   const types = addressTypes(service);
   const members = input.pods.filter((pod) => shouldPodBeInEndpoints(pod, true)).map((pod) => toMember(input, pod));
-  const groups = groupBy(members, ({ ports }) => portsKey(ports));
+  const groups = Map.groupBy(members, ({ ports }) => portsKey(ports));
   const errors = members.map(({ error }) => error).filter((error) => error !== undefined);
 
   const hints = input.hints?.copy() ?? new HintState();

@@ -5,7 +5,6 @@
  */
 
 import type { Features } from "../../api/kinds/releases/types.js";
-import { groupBy } from "../../api/machinery/lists.js";
 import type { Pod } from "../../client/api.js";
 import { isPodReady, isPodTerminal, podCondition } from "../../client/helpers/pod-util.js";
 import { sumBy } from "../runtime/collections.js";
@@ -92,7 +91,7 @@ interface UsageSurvey {
 /** Throws if there is no usable sample. */
 function surveyUsage(input: CalculatorInput): UsageSurvey {
   if (input.pods.length === 0) throw new Error(NO_PODS);
-  const byState = groupBy(input.pods, (pod) => metricStateOf(pod, input));
+  const byState = Map.groupBy(input.pods, (pod) => metricStateOf(pod, input));
   const podsIn = (state: PodMetricState): string[] => byState.get(state)?.map((pod) => pod.metadata.name ?? "") ?? [];
   const unusable = new Set([...podsIn("gone"), ...podsIn("starting")]);
   const measurements = [...input.samples]

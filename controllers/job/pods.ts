@@ -5,7 +5,6 @@
 
 import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import { secondsToMs } from "../../api/machinery/int64.js";
-import { groupBy } from "../../api/machinery/lists.js";
 import type { Job, Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
@@ -35,7 +34,9 @@ export function isValidIndex(index: number | undefined, job: Job): index is numb
 
 /** Groups pods by their completion index, leaving out those without a valid one. */
 export function podsByIndex(pods: readonly Pod[], job: Job): [index: number, pods: Pod[]][] {
-  return [...groupBy(pods, completionIndex)].filter((group): group is [number, Pod[]] => isValidIndex(group[0], job));
+  return [...Map.groupBy(pods, completionIndex)].filter((group): group is [number, Pod[]] =>
+    isValidIndex(group[0], job),
+  );
 }
 
 function readCountAnnotation(pod: Pod, annotation: string): number {

@@ -69,8 +69,7 @@ function countNodesByZone(nodes: readonly Node[]): Map<string, { ready: number; 
   for (const node of nodes) {
     if (node.metadata.labels?.[EXCLUDE_DISRUPTION] !== undefined) continue;
     const key = zoneOf(node);
-    const count = counts.get(key) ?? { ready: 0, unready: 0 };
-    counts.set(key, count);
+    const count = counts.getOrInsertComputed(key, () => ({ ready: 0, unready: 0 }));
     if (isNodeReady(node)) count.ready++;
     else count.unready++;
   }

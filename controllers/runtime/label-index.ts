@@ -17,8 +17,7 @@ export const byName = (a: ApiObject, b: ApiObject): number =>
 
 /** Adds an index for a label key if it is missing. Returns false if the informer has no room for another index. */
 function ensureIndex<T extends ApiObject>(informer: Informer<T>, key: string): boolean {
-  const keys = indexedLabelKeys.get(informer) ?? new Set<string>();
-  indexedLabelKeys.set(informer, keys);
+  const keys = indexedLabelKeys.getOrInsertComputed(informer, () => new Set());
   if (keys.has(key)) return true;
   if (keys.size === MAX_LABEL_INDEXES) return false;
   keys.add(key);

@@ -40,12 +40,7 @@ export class ClusterInfo {
   }
 
   private getOrCreateNode(name: string): NodeInfo {
-    let info = this.byName.get(name);
-    if (!info) {
-      info = new NodeInfo(name);
-      this.byName.set(name, info);
-    }
-    return info;
+    return this.byName.getOrInsertComputed(name, () => new NodeInfo(name));
   }
 
   setNode(node: Node): void {

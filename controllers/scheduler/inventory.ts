@@ -82,9 +82,7 @@ export class DeviceInventory implements DeviceListers {
     const { taintRules } = this;
     if (!taintRules) return slices;
     return slices.map((slice) => {
-      const tainted = this.taintedSlices.get(slice) ?? withRuleTaints(slice, taintRules.list());
-      this.taintedSlices.set(slice, tainted);
-      return tainted;
+      return this.taintedSlices.getOrInsertComputed(slice, () => withRuleTaints(slice, taintRules.list()));
     });
   }
 

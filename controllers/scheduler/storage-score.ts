@@ -1,6 +1,5 @@
 /** Scores nodes by the storage that a pod's claims leave free. Pure. Source: plugins/volumebinding Score. */
 
-import { groupBy } from "../../api/machinery/lists.js";
 import { sumBy } from "../runtime/collections.js";
 import { quantityToNumber } from "../volume/amount.js";
 import { claimClass, type PersistentVolumeClaim } from "../volume/api.js";
@@ -17,7 +16,7 @@ const percentFree = (requested: number, capacity: number): number =>
 
 /** Scores each storage class by the existing volumes that its claims would bind to. */
 function scoreBindings({ bindings }: VolumeChoice): number[] {
-  const byClass = groupBy(bindings, ({ claim }) => claimClass(claim));
+  const byClass = Map.groupBy(bindings, ({ claim }) => claimClass(claim));
   return [...byClass.values()].map((group) =>
     percentFree(
       sumBy(group, ({ claim }) => requestedBytes(claim)),
@@ -29,7 +28,7 @@ function scoreBindings({ bindings }: VolumeChoice): number[] {
 /** Scores each storage class whose driver reports capacity, by the storage that its last claim would come from. */
 function scoreProvisions({ provisions }: VolumeChoice, node: NodeInfo, listers: VolumeListers): number[] {
   const scores: number[] = [];
-  for (const [name, claims] of groupBy(provisions, claimClass)) {
+  for (const [name, claims] of Map.groupBy(provisions, claimClass)) {
     const storageClass = listers.storageClass(name);
     if (!storageClass || !reportsCapacity(storageClass, listers)) continue;
     const storage = findCapacity(claims[claims.length - 1], storageClass, node.labels, listers);

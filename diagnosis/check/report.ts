@@ -1,6 +1,5 @@
 /** Formats the findings of a check as text. */
 import { escapeControlCharacters } from "../../api/kinds/text.js";
-import { groupBy } from "../../api/machinery/lists.js";
 import { type Caller, inEnglish } from "../../client/explanations/phrase.js";
 import { addressedTo, USAGE } from "../../client/explanations/usage.js";
 import { type Finding, formatFinding, formatList, formatTarget, NOT_RUN } from "../findings/finding.js";
@@ -13,7 +12,7 @@ const pluralize = (count: number, noun: string): string => `${count} ${noun}${co
 /** Replaces the notes about each workload's skipped commands with one. */
 function summarizeSkips(findings: readonly Finding[], caller: Caller): Finding[] {
   const allNotes = addressedTo(caller, inEnglish)(USAGE.allNotes);
-  const groups = groupBy(findings, (finding) => (finding.skippedIn ? formatTarget(finding.object) : finding));
+  const groups = Map.groupBy(findings, (finding) => (finding.skippedIn ? formatTarget(finding.object) : finding));
   return [...groups.values()].map((group) => {
     if (group.length === 1) return group[0];
     const containers = formatList(group.map(({ skippedIn = "" }) => skippedIn));
@@ -43,7 +42,7 @@ function summarizeRealContainers(findings: readonly Finding[], caller: Caller): 
   const allNotes = addressedTo(caller, inEnglish)(USAGE.allNotes);
   const lines = [
     `${notes.length} containers run their real images (in ${listTargets(notes)}); ${allNotes} lists them`,
-    ...[...groupBy(facts, ({ text }) => text)].map(([text, group]) => `${listTargets(group)}: ${text}`),
+    ...[...Map.groupBy(facts, ({ text }) => text)].map(([text, group]) => `${listTargets(group)}: ${text}`),
   ];
   return [...findings.filter(({ isRealImage }) => !isRealImage), { ...notes[0], message: lines.join("\n") }];
 }
@@ -72,7 +71,7 @@ function formatGroup([first, ...others]: readonly Finding[], fixes: FixPrinter):
  * reach, or of that server's own server. Servers that wait for each other are each printed on their own.
  */
 function createRootFinder(findings: readonly Finding[]): (finding: Finding) => Finding {
-  const errors = groupBy(
+  const errors = Map.groupBy(
     findings.filter(({ severity }) => severity === "error"),
     ({ object }) => formatTarget(object),
   );
@@ -111,8 +110,10 @@ function sortByUrgency(findings: readonly Finding[]): Finding[] {
 
 /** Returns a block of lines for each cause. */
 function formatFindings(findings: readonly Finding[]): string[][] {
-  const byRoot = groupBy(findings, createRootFinder(findings));
-  const groups = [...groupBy(sortByUrgency(findings.filter((finding) => byRoot.has(finding))), identityOf).values()];
+  const byRoot = Map.groupBy(findings, createRootFinder(findings));
+  const groups = [
+    ...Map.groupBy(sortByUrgency(findings.filter((finding) => byRoot.has(finding))), identityOf).values(),
+  ];
   const fixes = new FixPrinter(inEnglish);
   const blocks = groups.map((group) => [
     ...formatGroup(group, fixes),

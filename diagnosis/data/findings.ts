@@ -1,5 +1,4 @@
 /** Words the findings about data that is no longer mounted. */
-import { groupBy } from "../../api/machinery/lists.js";
 import { isSameObject } from "../../client/explanations/journal.js";
 import { type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
@@ -191,8 +190,8 @@ export function reportLeftData(
     .filter(({ fate }) => fate !== "doomed")
     .filter((left) => !isSilencedByRelease(scope, left) && !isSilenced(addressOf(scope, [left])))
     .sort((a, b) => rankOf(a) - rankOf(b));
-  const distinct = [...groupBy(ranked, keyOfData).values()].map(([first]) => first);
-  return [...groupBy(distinct, keyOfFinding).values()].map((group) => {
+  const distinct = [...Map.groupBy(ranked, keyOfData).values()].map(([first]) => first);
+  return [...Map.groupBy(distinct, keyOfFinding).values()].map((group) => {
     const [first] = group.sort((a, b) => a.old.claim.localeCompare(b.old.claim, "en", { numeric: true }));
     const address = addressOf(scope, group);
     const claims = address.concerns.map((claim) => nameFrom(first.volume.droppedBy?.namespace, claim));

@@ -1,5 +1,4 @@
 /** Finds the passwords that have changed since the data on a volume was initialized. */
-import { groupBy } from "../../api/machinery/lists.js";
 import { type ApiObject, PODS, type Pod } from "../../client/api.js";
 import { type NamedObject, say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
@@ -219,7 +218,7 @@ export function findChangedPasswords(scope: DataScope, hooks: Iterable<HookRecor
         return { ...credential, claim, workload, isLeftOver, isIncidental: isIncidental(context, pod, credential) };
       });
   });
-  const groups = groupBy(
+  const groups = Map.groupBy(
     [...changes, ...used.flatMap((use) => listChangedForClients(scope, use))],
     ({ workload, secret }) => `${keyOfObject(workload.ref)}/${secret}`,
   );

@@ -1,7 +1,6 @@
 /** Records how running pods have used persistent volumes, and how those volumes and their claims have ended. */
 
 import { isKind } from "../../api/kinds/conventions.js";
-import { groupBy } from "../../api/machinery/lists.js";
 import {
   type ApiObject,
   NAMESPACES,
@@ -112,7 +111,7 @@ function recordMounts(context: CheckContext, pod: Pod, readers: ReadonlyMap<unkn
   const programs = new Map(containersWithFields(pod.spec).map(([container]) => [container.name, programOf(container)]));
   const neighbours = [...readers.values()].filter((reader) => reader.namespace === namespace);
   const writable = listClaimMounts(pod, configOfPod(context, pod)).filter(({ isReadOnly }) => !isReadOnly);
-  for (const [claim, mounts] of groupBy(writable, (mount) => mount.claim)) {
+  for (const [claim, mounts] of Map.groupBy(writable, (mount) => mount.claim)) {
     const object = findClaim(informers, namespace, claim);
     const volume = object && !object.metadata.deletionTimestamp && findBoundVolume(informers, object);
     if (!volume) continue;

@@ -1,6 +1,5 @@
 /** Relates the history of one namespace to the claims, volumes and pods that exist now. */
 
-import { groupBy } from "../../api/machinery/lists.js";
 import type { PersistentVolume, Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
 import type { CheckContext } from "../context.js";
@@ -30,7 +29,7 @@ export function createScope(context: CheckContext, namespace: string, volumes: D
     const volume = findBoundVolume(informers, claim);
     if (volume) storageIds.set(claim.metadata.name ?? "", storageIdOf(volume, volumes));
   }
-  const claims = groupBy([...storageIds.keys()], (claim) => storageIds.get(claim));
+  const claims = Map.groupBy([...storageIds.keys()], (claim) => storageIds.get(claim));
   const controllers = listControllers(informers, namespace);
   return { context, informers, namespace, volumes, controllers, storageIds, claimsOn: (id) => claims.get(id) ?? [] };
 }

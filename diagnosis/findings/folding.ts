@@ -1,5 +1,4 @@
 /** Shortens reports, in which a retrying server and the replicas of a workload say the same thing many times. Pure. */
-import { groupBy } from "../../api/machinery/lists.js";
 import { say } from "../../client/explanations/phrase.js";
 import { formatList } from "./finding.js";
 import type { PhraseTranslator } from "./sentence.js";
@@ -12,7 +11,7 @@ export const withoutNumbers = (line: string): string => line.replace(NUMBER, "0"
 /** Keeps the last of the lines that differ only in numbers, with their count, so that a repeated failure is seen as such. */
 export function foldLines(text: string, { countsIdentical = true } = {}): string {
   const lines = text.split("\n").map((line) => line.trimEnd());
-  const groups = groupBy([...lines.keys()], (index) => withoutNumbers(lines[index]));
+  const groups = Map.groupBy([...lines.keys()], (index) => withoutNumbers(lines[index]));
   const folded = new Map<number, string>();
   for (const indexes of groups.values()) {
     const last = indexes[indexes.length - 1];
@@ -29,7 +28,7 @@ const GENERATED = "[bcdfghjklmnpqrstvwxz2456789]";
 
 /** Matches the names that controllers give to the pods of a workload. */
 function podNamesOf(workload: string): RegExp {
-  const prefix = workload.replace(/[^a-z\d-]/gi, "\\$&");
+  const prefix = RegExp.escape(workload);
   return new RegExp(`(?<![\\w.-])${prefix}-(?:(?:\\d+-|${GENERATED}{5,10}-)?${GENERATED}{5}|\\d+)(?![\\w-])`);
 }
 
@@ -46,12 +45,12 @@ export function foldPods(
 ): string[][] {
   const described = blocks.map((lines, index) => {
     const pod = podNamesOf(workloadOf(index)).exec(lines.join("\n"))?.[0];
-    const own = pod && new RegExp(`${pod.replace(/[^a-z\d-]/gi, "\\$&")}(?![\\w-])`, "g");
+    const own = pod && new RegExp(`${RegExp.escape(pod)}(?![\\w-])`, "g");
     const key =
       own && lines.map((line) => (isLogLine(line) ? withoutNumbers : String)(line.replace(own, ""))).join("\n");
     return { lines, pod, key: key ?? index };
   });
-  return [...groupBy(described, ({ key }) => key).values()].map(([first, ...others]) => {
+  return [...Map.groupBy(described, ({ key }) => key).values()].map(([first, ...others]) => {
     const pods = others.flatMap(({ pod }) => (pod && pod !== first.pod ? pod : []));
     const indent = /^ */.exec(first.lines[0])?.[0] ?? "";
     const same = pods.length > 0 ? [`${indent}  ${translate(say`the same for ${formatList(pods)}`)}`] : [];

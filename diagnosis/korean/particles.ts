@@ -57,7 +57,7 @@ const FORMS: Readonly<Record<string, readonly [string, string]>> = {
   "과(와)": ["과", "와"],
   "(으)로": ["으로", "로"],
 };
-const PLACEHOLDER_PATTERN = new RegExp(Object.keys(FORMS).join("|").replace(/[()]/g, "\\$&"), "g");
+const PLACEHOLDER_PATTERN = new RegExp(Object.keys(FORMS).map(RegExp.escape).join("|"), "g");
 
 /** Resolves particle placeholders: `web은(는)` becomes `web은`, and `db은(는)` becomes `db는`. */
 export const resolveParticles = (text: string): string =>

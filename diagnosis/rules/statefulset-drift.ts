@@ -2,7 +2,6 @@
 
 import { isKind } from "../../api/kinds/conventions.js";
 import { storageClassOf } from "../../api/kinds/core/storage.js";
-import { groupBy } from "../../api/machinery/lists.js";
 import { compareQuantity } from "../../api/machinery/quantity.js";
 import type { ApiObject, PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
 import { kubectl, kubectlDelete } from "../../client/explanations/commands.js";
@@ -50,7 +49,7 @@ function adviseOnSmallClaims(informers: Informers, set: StatefulSet): SmallClaim
   const small = listBoundClaims(informers, set).filter(({ template, claim }) =>
     [requestOf(claim), sizeOf(claim)].every((size) => compareQuantity(size, requestOf(template)) < 0),
   );
-  const groups = groupBy(small, ({ template, claim }) =>
+  const groups = Map.groupBy(small, ({ template, claim }) =>
     [nameOf(template), storageClassOf(claim), sizeOf(claim)].join(),
   );
   return [...groups.values()].map((group) => {
@@ -80,7 +79,7 @@ const FIXED_SETTINGS: Readonly<Record<string, (claim: PersistentVolumeClaim) => 
 function describeOtherSettings(claims: readonly TemplateClaim[]): Phrase[] {
   return Object.entries(FIXED_SETTINGS).flatMap(([setting, read]) => {
     const different = claims.filter(({ template, claim }) => read(template) && read(template) !== read(claim));
-    return [...groupBy(different, ({ template, claim }) => `${nameOf(template)}/${read(claim)}`).values()].map(
+    return [...Map.groupBy(different, ({ template, claim }) => `${nameOf(template)}/${read(claim)}`).values()].map(
       (group) => {
         const [{ template, claim }] = group;
         const names = formatList(group.map((member) => nameOf(member.claim)));

@@ -1,7 +1,6 @@
 /** Decides from the stored objects which claims a deletion could take with it, or leave to a garbage collector or to Helm. */
 import { isKind } from "../../api/kinds/conventions.js";
 import { storedKind } from "../../api/kinds/kind.js";
-import { groupBy } from "../../api/machinery/lists.js";
 import {
   type ApiObject,
   NAMESPACES,
@@ -65,7 +64,7 @@ export function listClaimsByOwner(
     const owner = listAncestors(context, claim).findLast(isWanted);
     return owner ? { owner, claim } : [];
   });
-  const groups = [...groupBy(owned, ({ owner }) => owner.object).values()];
+  const groups = [...Map.groupBy(owned, ({ owner }) => owner.object).values()];
   return groups.map((group) => ({ owner: group[0].owner.ref, claims: group.map(({ claim }) => claim) }));
 }
 

@@ -1,5 +1,4 @@
 /** Reads the Warning Events of objects of any kind. */
-import { groupBy } from "../../api/machinery/lists.js";
 import type { Event } from "../../client/api.js";
 import type { CheckContext } from "../context.js";
 import { textOf, timeOf } from "../objects/fields.js";
@@ -17,7 +16,7 @@ function listWarnings(context: CheckContext, namespace: string | undefined): rea
  * reads all namespaces.
  */
 export function readEvents(context: CheckContext, scope?: string): Symptom[] {
-  const kindsByName = groupBy(context.kinds.stored, ({ kind }) => kind);
+  const kindsByName = Map.groupBy(context.kinds.stored, ({ kind }) => kind);
   const toSymptom = ({ involvedObject, series, metadata, ...event }: Event): Symptom => {
     const { apiVersion, kind = "", name = "", uid, fieldPath } = involvedObject;
     const group = apiVersion?.includes("/") ? apiVersion.split("/")[0] : "";

@@ -1,6 +1,5 @@
 /** Names the active faults in the findings of the workloads that they affect. */
 
-import { groupBy } from "../../api/machinery/lists.js";
 import { PODS } from "../../client/api.js";
 import { type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
@@ -109,7 +108,7 @@ export const noteFaults = (faults: readonly ActiveFault[], namespace: string | u
  */
 export function nameFaults(faults: readonly ActiveFault[], findings: readonly RawFinding[]): RawFinding[] {
   const lasting = faults.filter(({ isLasting }) => isLasting);
-  const byObject = groupBy(
+  const byObject = Map.groupBy(
     lasting.flatMap(({ affected, description }) =>
       [...new Set(affected.map(keyOfObject))].map((key) => ({ key, description })),
     ),

@@ -2,7 +2,6 @@
  * Accounts for every symptom that kubectl shows. A symptom is dropped only if it has provably ended, if it is listed
  * as harmless, or if a rule has already reported its cause. Any other symptom is quoted in a finding of its workload.
  */
-import { groupBy } from "../../api/machinery/lists.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import { keyOfObject, type RawFinding } from "../findings/finding.js";
@@ -77,7 +76,7 @@ function place(symptom: Symptom, path: readonly CheckSubject[]): PlacedSymptom {
 function withoutPastObjects(context: CheckContext, symptoms: readonly PlacedSymptom[]): PlacedSymptom[] {
   const isOpen = (group: readonly PlacedSymptom[]): boolean =>
     !group[group.length - 1].hasSuccessor && keepsRecurring(context, group);
-  const recurring = new Set([...groupBy(symptoms, groupOf).values()].filter(isOpen).flat());
+  const recurring = new Set([...Map.groupBy(symptoms, groupOf).values()].filter(isOpen).flat());
   return symptoms.filter((symptom) => symptom.path.length > 0 || recurring.has(symptom));
 }
 
@@ -135,7 +134,7 @@ export function reportSymptoms(
   symptoms: readonly PlacedSymptom[],
   findings: readonly RawFinding[],
 ): RawFinding[] {
-  const findingsByObject = groupBy(findings, ({ object }) => keyOfObject(object));
+  const findingsByObject = Map.groupBy(findings, ({ object }) => keyOfObject(object));
   const doomed = new Set(
     findings.flatMap(({ isAboutFiles, concerns = [] }) => (isAboutFiles ? concerns.map(keyOfObject) : [])),
   );
@@ -148,7 +147,7 @@ export function reportSymptoms(
   // If an object's status reports a failure, its Events are quoted in the same finding. Events that recur within a
   // workload, for example in a pod and its replacement, get a finding of their own.
   const failing = new Set(open.flatMap(({ source, object }) => (source === "status" ? object : [])));
-  const eventGroups = groupBy(
+  const eventGroups = Map.groupBy(
     open.filter(({ source }) => source === "event"),
     groupOf,
   );
@@ -156,7 +155,7 @@ export function reportSymptoms(
     symptom.source === "event" &&
     failing.has(symptom.object) &&
     (!WORKLOADS.has(symptom.about.kind) || eventGroups.get(groupOf(symptom))?.length === 1);
-  const eventsByObject = groupBy(open.filter(isQuotedWithStatus), ({ object }) => object);
+  const eventsByObject = Map.groupBy(open.filter(isQuotedWithStatus), ({ object }) => object);
 
   const describe = (group: readonly PlacedSymptom[]): RawFinding => {
     const [{ source }] = group;
@@ -167,7 +166,7 @@ export function reportSymptoms(
     if (source === "status") return describeStatus(context, group, events);
     return source === "event" ? describeEvents(context, group) : describeDeletion(context, group);
   };
-  const groups = groupBy(
+  const groups = Map.groupBy(
     open.filter((symptom) => !isQuotedWithStatus(symptom)),
     groupOf,
   );

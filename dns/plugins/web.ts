@@ -79,8 +79,7 @@ export function pagePlugin(name: string, owner: object, { host, port }: WebAddre
     serve: (request, next) => next(request),
     bindsPort: true,
     async start() {
-      const servers = serversByOwner.get(owner) ?? new Map<string, PluginWebServer>();
-      serversByOwner.set(owner, servers);
+      const servers = serversByOwner.getOrInsertComputed(owner, () => new Map());
       const shared = servers.get(key) ?? (await startWebServer(host, port));
       servers.set(key, shared);
       shared.pages.push(page);

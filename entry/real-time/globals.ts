@@ -18,7 +18,7 @@ export const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediat
 /** The globals outside of Jest's sandbox. */
 const outer = runInThisContext("globalThis") as typeof globalThis;
 const { nextTick } = outer.process;
-/** No test fakes promises. Before Node 24, an error in a real microtask also loses its error boundary. */
+/** No test fakes promises. */
 export const queueMicrotask = (run: () => void): void => void Promise.resolve().then(run);
 
 /** Finds the real `Date` through the prototype chain. A fake `Date` either extends it or shares its prototype. */

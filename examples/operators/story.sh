@@ -4,8 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")"
 
 case "${1:-typescript}" in
-  # Node.js 22.18 and later run website.ts as it is
-  typescript) operator() { npx --loglevel=error --no-install esbuild --loader=ts < website.ts | node --input-type=module -; } ;;
+  typescript) operator() { node website.ts; } ;;
   python)
     command -v kopf > /dev/null || { echo "kopf is missing: pip install -r examples/operators/requirements.txt" >&2 && exit 1; }
     operator() { kopf run --quiet --all-namespaces website.py; }

@@ -39,8 +39,7 @@ export class PodWork {
 
   /** Registers work, which must end without the help of the clock or the sync. */
   track(podRecord: PodRecord, work: Promise<unknown>): void {
-    const promises = this.pending.get(podRecord) ?? new Set();
-    this.pending.set(podRecord, promises);
+    const promises = this.pending.getOrInsertComputed(podRecord, () => new Set());
     this.activity.begin();
     const finished: Promise<void> = work.catch(ignore).then(() => {
       promises.delete(finished);

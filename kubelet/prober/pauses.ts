@@ -1,5 +1,4 @@
 /** Keeps a pause for a copy of volumes, or the stop of the cluster, from failing probes. */
-import { createDeferred } from "../../client/helpers/deferred.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../pod/real-time.js";
 import type { ProbeType } from "../pod/spec.js";
 import { type ProbeResult, UNKNOWN } from "./probe-result.js";
@@ -18,7 +17,7 @@ export class ProbePauses {
 
   /** Holds probes back, and returns the function that releases them. Pauses must not overlap. */
   async begin(): Promise<() => void> {
-    const { promise, fulfill } = createDeferred();
+    const { promise, resolve } = Promise.withResolvers<void>();
     this.ended = promise;
     // Otherwise, a series of copies would interrupt every attempt, and fail a healthy container.
     if (this.lastAttempts.size > 0)
@@ -26,7 +25,7 @@ export class ProbePauses {
     this.count++;
     return () => {
       this.ended = undefined;
-      fulfill();
+      resolve();
     };
   }
 

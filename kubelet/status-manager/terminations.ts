@@ -35,8 +35,7 @@ export class TerminationCounts {
   }
 
   private increment(node: string, type: string, exitCode: number, reason: string): void {
-    const counts = this.countsByNode.get(node) ?? new Map<string, TerminationCount>();
-    this.countsByNode.set(node, counts);
+    const counts = this.countsByNode.getOrInsertComputed(node, () => new Map());
     const key = `${type} ${exitCode} ${reason}`;
     const count = counts.get(key) ?? {
       labels: { container_type: type, exit_code: `${exitCode}`, reason },

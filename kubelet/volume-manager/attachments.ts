@@ -55,8 +55,7 @@ class AttachmentWaiters {
   constructor(private readonly wake: (podKey: string) => void) {}
 
   add(nodeName: string, uniqueName: string, pod: Pod): void {
-    const waiters = this.byNode.get(nodeName) ?? new Map<string, Set<string>>();
-    this.byNode.set(nodeName, waiters);
+    const waiters = this.byNode.getOrInsertComputed(nodeName, () => new Map());
     const keys = waiters.get(uniqueName) ?? new Set<string>();
     waiters.set(uniqueName, keys.add(`${pod.metadata.namespace}/${pod.metadata.name}`));
   }

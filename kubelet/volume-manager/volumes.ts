@@ -70,12 +70,7 @@ export const asNamelessVolume = ({ csi: _csi, hostPath: _hostPath, ...spec }: co
 export function findFallibleVolumes(pod: Pod): readonly core.Volume[] {
   const { spec } = pod;
   if (!spec?.volumes?.some(isFallible)) return NO_VOLUMES;
-  let fallible = fallibleBySpec.get(spec);
-  if (!fallible) {
-    fallible = usedVolumes(pod).filter(isFallible);
-    fallibleBySpec.set(spec, fallible);
-  }
-  return fallible;
+  return fallibleBySpec.getOrInsertComputed(spec, () => usedVolumes(pod).filter(isFallible));
 }
 
 /** Whether the volume's files come from API objects or an image. Containers cannot change them. */

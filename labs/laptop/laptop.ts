@@ -136,10 +136,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
   let sandbox: Promise<Sandbox> | undefined;
   let container: Promise<RunningContainer> | undefined;
 
-  let shareFiles: (files: ProcessFiles) => void;
-  const containerFiles = new Promise<ProcessFiles>((resolve) => {
-    shareFiles = resolve;
-  });
+  const { promise: containerFiles, resolve: shareFiles } = Promise.withResolvers<ProcessFiles>();
 
   const graders = new Set<RunningContainer>();
   const root = rootFileSystem(rootFolderOf(folder));

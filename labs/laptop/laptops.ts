@@ -130,8 +130,7 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
   return {
     open(owner) {
       // A learner's next machine replaces the last one, at the same address.
-      const address = addresses.get(owner.learner.id) ?? laptopAddress(addresses.size + 1);
-      addresses.set(owner.learner.id, address);
+      const address = addresses.getOrInsertComputed(owner.learner.id, () => laptopAddress(addresses.size + 1));
       const laptop = createLaptop(owner, {
         folder: path.join(folder, owner.learner.id),
         address,

@@ -108,9 +108,7 @@ export class Launchers {
   async pause(folder: string, isWholeCluster: boolean, notify: (notice: string) => void): Promise<() => void> {
     const pauses = new Map<LauncherLink, ReturnType<LauncherLink["pause"]>>();
     const join = (link: LauncherLink) => {
-      const pause = pauses.get(link) ?? link.pause(folder);
-      pauses.set(link, pause);
-      return pause;
+      return pauses.getOrInsertComputed(link, () => link.pause(folder));
     };
     const resume = (): void => {
       this.joinPause = undefined;

@@ -6,7 +6,6 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
-import { createDeferred } from "../../client/helpers/deferred.js";
 import type { ProcessSample } from "../../simulation/container/index.js";
 import { hasVolumeIn } from "../common/copy-pauses.js";
 import type { FromProcess, ProcessExit, RequestedPort, RunContainer, ToProcess } from "./messages.js";
@@ -52,7 +51,7 @@ interface LauncherLinkOptions {
 interface StartedProcess {
   readonly container: RunContainer;
   readonly handlers: ProcessHandlers;
-  readonly exited: ReturnType<typeof createDeferred>;
+  readonly exited: PromiseWithResolvers<void>;
   exitCode?: number;
 }
 
@@ -101,7 +100,7 @@ export class LauncherLink {
   start(container: RunContainer, handlers: ProcessHandlers): number {
     const start = ++this.lastId;
     if (container.mounts.some(({ kind }) => kind === "folder")) this.onStartWithVolumes?.();
-    this.processes.set(start, { container, handlers, exited: createDeferred() });
+    this.processes.set(start, { container, handlers, exited: Promise.withResolvers<void>() });
     this.sendPorts();
     this.send({ type: "start", start, container });
     return start;
@@ -209,7 +208,7 @@ export class LauncherLink {
     this.processes.delete(start);
     started.exitCode = exit.code;
     started.handlers.onExit(exit);
-    started.exited.fulfill();
+    started.exited.resolve();
   }
 
   private async answerDnsQuery(start: number, id: number, query: Buffer): Promise<void> {

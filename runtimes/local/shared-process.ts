@@ -120,10 +120,7 @@ export class SharedProcess {
     const { process, config } = container;
     if (this.options.link.isClosed) return 0;
 
-    let end = (_: number): void => {};
-    const ended = new Promise<number>((resolve) => {
-      end = resolve;
-    });
+    const { promise: ended, resolve: end } = Promise.withResolvers<number>();
     const member: RunMember = { ...container, end };
     this.forwardSignals(member);
     const stopRelay = process.machine.network.relay((port, isLocal, from) =>

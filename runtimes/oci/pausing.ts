@@ -2,12 +2,11 @@
  * Pauses the real containers of a pod while their volumes are copied. A start or an exec that is in progress is
  * suspended with everything else, so a pause waits for none of them.
  */
-import { createDeferred } from "../../client/helpers/deferred.js";
 import { type ProcessRoots, suspendProcesses } from "../common/process-tree.js";
 
 interface Pause {
   readonly suspended: Promise<() => void>;
-  readonly ended: ReturnType<typeof createDeferred>;
+  readonly ended: PromiseWithResolvers<void>;
   users: number;
 }
 
@@ -43,14 +42,14 @@ export class Pauses {
   /** Suspends all processes, and returns the function that continues them. Pauses may overlap. */
   async begin(): Promise<() => void> {
     this.count++;
-    this.current ??= { suspended: suspendProcesses(this.listRoots()), ended: createDeferred(), users: 0 };
+    this.current ??= { suspended: suspendProcesses(this.listRoots()), ended: Promise.withResolvers<void>(), users: 0 };
     const pause = this.current;
     pause.users++;
     const leave = (resume?: () => void): void => {
       if (--pause.users > 0) return;
       resume?.();
       this.current = undefined;
-      pause.ended.fulfill();
+      pause.ended.resolve();
     };
     try {
       const resume = await pause.suspended;

@@ -96,9 +96,10 @@ export class RealPod {
   }
 
   setupOf(sandbox: PodSandbox): SandboxSetup {
-    const setup = this.setups.get(sandbox) ?? new SandboxSetup(this.context, this.uid, sandbox.sharedMemory);
-    this.setups.set(sandbox, setup);
-    return setup;
+    return this.setups.getOrInsertComputed(
+      sandbox,
+      () => new SandboxSetup(this.context, this.uid, sandbox.sharedMemory),
+    );
   }
 
   /** The limits in a pod's own `resources` are for all of its containers together. */

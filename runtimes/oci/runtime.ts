@@ -3,7 +3,6 @@
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { isAddon } from "../../client/helpers/addons.js";
-import { createDeferred } from "../../client/helpers/deferred.js";
 import { UserError } from "../../host/user-error.js";
 import type { ComputeUsage } from "../../kubelet/metrics/usage.js";
 import type { RealContainer, RealContainerRequest, RealRuntime } from "../../kubelet/pod/real-runtime.js";
@@ -157,9 +156,7 @@ export class OciRuntime implements RealRuntime {
   }
 
   private pausesOf(pod: RealPod): Pauses {
-    const pauses = this.podPauses.get(pod) ?? new Pauses(() => pod.listRoots());
-    this.podPauses.set(pod, pauses);
-    return pauses;
+    return this.podPauses.getOrInsertComputed(pod, () => new Pauses(() => pod.listRoots()));
   }
 
   /**
@@ -190,7 +187,7 @@ export class OciRuntime implements RealRuntime {
   async stopAll(terms: StopSteps): Promise<KilledContainer[]> {
     const { limitMs, cutShort } = terms;
     const startedAt = performance.now();
-    const handOver = createDeferred();
+    const handOver = Promise.withResolvers<void>();
     this.handOver = handOver.promise;
     // After a signal to all processes, the kubelets must stop at once, or they would record the exits that it causes.
     const isSignalled = (): boolean => [...this.pods.values()].some((pod) => pod.listOutsideSignals().length > 0);
@@ -203,7 +200,7 @@ export class OciRuntime implements RealRuntime {
     const endsAt = Math.max(startedAt + limitMs, performance.now() + limitMs / 2);
     const all = [...this.containers.keys()];
     for (const container of all) if (!container.isRunning) container.kill();
-    handOver.fulfill();
+    handOver.resolve();
     // A frozen server must be able to run its hook and save its data.
     await Promise.all(all.filter(({ isRunning }) => isRunning).map((container) => container.setFrozen(false)));
     const killed = await this.context.pauses.whenUnpaused(() => {

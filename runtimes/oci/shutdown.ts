@@ -1,5 +1,4 @@
 /** Stops the real containers of a cluster side by side, after its kubelets have stopped. */
-import { createDeferred } from "../../client/helpers/deferred.js";
 import { MIN_GRACE_MS } from "../../client/helpers/grace-period.js";
 import type { ShutdownTerms } from "../../kubelet/pod/real-runtime.js";
 
@@ -54,7 +53,7 @@ export const stopContainers = (
 
 class Shutdown {
   /** Once this is fulfilled, no hook is awaited, and every container has two more seconds. */
-  private readonly lastCall = createDeferred();
+  private readonly lastCall = Promise.withResolvers<void>();
   private lastCallCause: "limit" | "cutShort" | undefined;
   private readonly timers = new Set<NodeJS.Timeout>();
 
@@ -76,7 +75,7 @@ class Shutdown {
 
   private giveLastCall(cause: "limit" | "cutShort"): void {
     this.lastCallCause ??= cause;
-    this.lastCall.fulfill();
+    this.lastCall.resolve();
   }
 
   private after(ms: number): Promise<void> {

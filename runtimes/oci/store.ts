@@ -62,9 +62,7 @@ function readFileId(file: string): string | undefined {
 
 /** Runs a task once for all callers that ask while it is in progress. */
 function shareWhilePending<T>(pending: Map<string, Promise<T>>, key: string, task: () => Promise<T>): Promise<T> {
-  const result = pending.get(key) ?? task().finally(() => pending.delete(key));
-  pending.set(key, result);
-  return result;
+  return pending.getOrInsertComputed(key, () => task().finally(() => pending.delete(key)));
 }
 
 export class PodmanStore {

@@ -1,7 +1,6 @@
 /** Connects the standard streams of a real container to its log, and to the clients that attach. */
 import type { Readable, Writable } from "node:stream";
 import type { Clock } from "../../client/component/types.js";
-import { createDeferred } from "../../client/helpers/deferred.js";
 import type { ContainerConfig, ProcessSession, ProcessStreams, WindowSize } from "../../simulation/container/index.js";
 import { ContainerInput } from "../../simulation/runtime/input.js";
 import { ContainerOutput } from "../../simulation/runtime/output.js";
@@ -43,10 +42,10 @@ export class ContainerStreams {
   }
 
   attach({ stdin, stdout, stderr }: ProcessStreams, exited: Promise<number>): ProcessSession {
-    const detached = createDeferred();
+    const detached = Promise.withResolvers<void>();
     const cleanups = [
       // With `stdinOnce`, a client that has closed its input keeps receiving output.
-      stdin && this.input?.attach(stdin, () => this.isOnce || detached.fulfill()),
+      stdin && this.input?.attach(stdin, () => this.isOnce || detached.resolve()),
       stdout && this.stdout.attach(stdout),
       stderr && this.stderr.attach(stderr),
     ];

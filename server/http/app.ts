@@ -5,7 +5,7 @@ import Fastify, {
   type FastifyRequest,
   type FastifyServerOptions,
 } from "fastify";
-import { H2cDecliningRequest } from "../../api/http/h2c.js";
+import { shouldUpgradeCallback } from "../../api/http/h2c.js";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { storageKey } from "../../api/kinds/kind.js";
 import { servesResource } from "../../api/kinds/releases/index.js";
@@ -99,7 +99,7 @@ export interface AppOptions {
   onInternalError?(error: unknown, request: FastifyRequest): void;
 }
 
-export const HTTP_SERVER_OPTIONS = { maxHeaderSize: MAX_REQUEST_HEADER_BYTES, IncomingMessage: H2cDecliningRequest };
+export const HTTP_SERVER_OPTIONS = { maxHeaderSize: MAX_REQUEST_HEADER_BYTES, shouldUpgradeCallback };
 export const KEEP_ALIVE_MS = 180_000;
 const NO_QUERY = {};
 /** A stub for Fastify's schema compilers, which would otherwise be loaded even though no route has a schema. */

@@ -60,8 +60,7 @@ const parsers = new WeakMap<Kind, IncrementalJsonParser>();
 
 function parseContent({ isOnDisk }: KeyValue, content: Buffer | string, kind: Kind): unknown {
   if (!isOnDisk || typeof content === "string" || !kind.schema.builtIn) return JSON.parse(content.toString());
-  const parser = parsers.get(kind) ?? new IncrementalJsonParser();
-  parsers.set(kind, parser);
+  const parser = parsers.getOrInsertComputed(kind, () => new IncrementalJsonParser());
   return parser.parse(content);
 }
 
@@ -218,11 +217,8 @@ const pendingConversions = new WeakMap<KeyValue, Map<Kind, Promise<void>>>();
 
 /** Converts an entry with the kind's webhook, and caches the result. */
 function convertEntry(entry: KeyValue, kind: Kind): Promise<void> {
-  const pending = pendingConversions.get(entry) ?? new Map<Kind, Promise<void>>();
-  pendingConversions.set(entry, pending);
-  const conversion = pending.get(kind) ?? convertUncached(entry, kind).finally(() => pending.delete(kind));
-  pending.set(kind, conversion);
-  return conversion;
+  const pending = pendingConversions.getOrInsertComputed(entry, () => new Map());
+  return pending.getOrInsertComputed(kind, () => convertUncached(entry, kind).finally(() => pending.delete(kind)));
 }
 
 /**

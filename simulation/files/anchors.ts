@@ -14,9 +14,7 @@ export class Anchors<T> {
   private readonly byPath = new Map<string, Anchor<T>>();
 
   getOrCreate(path: string, create: () => T): Anchor<T> {
-    const anchor = this.byPath.get(path) ?? { path, value: create() };
-    this.byPath.set(path, anchor);
-    return anchor;
+    return this.byPath.getOrInsertComputed(path, () => ({ path, value: create() }));
   }
 
   list(): Anchor<T>[] {

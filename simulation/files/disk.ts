@@ -177,9 +177,7 @@ export class DiskRoot implements DiskOperations {
   }
 
   pipeOf({ ino }: Stats): object {
-    const token = this.pipes.get(ino) ?? {};
-    this.pipes.set(ino, token);
-    return token;
+    return this.pipes.getOrInsertComputed(ino, () => ({}));
   }
 
   /** Returns the mode of a file that has no entry in the ownership journal. */

@@ -123,9 +123,7 @@ export class Disks {
   }
 
   private hostNamesForGroup(group: string): HostFileNames {
-    const names = this.names.get(group) ?? new HostFileNames(this.host, join(this.root, group));
-    this.names.set(group, names);
-    return names;
+    return this.names.getOrInsertComputed(group, () => new HostFileNames(this.host, join(this.root, group)));
   }
 
   /** Removes the journals of deleted disks, when their parent folder is first used. */

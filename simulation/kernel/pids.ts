@@ -79,9 +79,7 @@ export class PidNamespaces {
       folder: "/",
       startedAt: this.now(),
     };
-    const allocator = this.byName.get(name) ?? new PidAllocator(hasPauseProcess ? pause : undefined);
-    this.byName.set(name, allocator);
-    return allocator;
+    return this.byName.getOrInsertComputed(name, () => new PidAllocator(hasPauseProcess ? pause : undefined));
   }
 
   private pruneUnused(): void {

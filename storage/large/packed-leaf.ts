@@ -71,8 +71,7 @@ export class PackedLeaf {
       const { entry, packed } = packedEntries[i];
       const { key, revision } = entry;
       const sharedLength = commonPrefixLength(previousKey, key);
-      const packIndex = packs.get(packed.pack) ?? packs.size;
-      packs.set(packed.pack, packIndex);
+      const packIndex = packs.getOrInsert(packed.pack, packs.size);
 
       const base = i * WORDS_PER_ENTRY;
       this.#numbers[base + REVISION_WORD] = revision;

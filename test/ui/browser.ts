@@ -16,7 +16,7 @@ export function openBrowser(language = "en"): HTMLElement {
     matchMedia: window.matchMedia.bind(window),
     history: window.history,
     addEventListener: window.addEventListener.bind(window),
-    // Node 26 has its own, which would carry one test's choices into the next
+    // Node has its own, which would carry one test's choices into the next
     localStorage: window.localStorage,
     sessionStorage: window.sessionStorage,
     navigator: { language, languages: [language] },

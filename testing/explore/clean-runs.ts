@@ -57,10 +57,7 @@ export class CleanRuns {
   /** Returns the start of the next step. A step that gets no faults needs only two runs, which reveal its generated names. */
   async playFirst(getsFaults: boolean): Promise<StepStart> {
     // The first copy runs alone until it has connected, in case it acts on another cluster.
-    let onWatch = (): void => {};
-    const watching = new Promise<void>((resolve) => {
-      onWatch = resolve;
-    });
+    const { promise: watching, resolve: onWatch } = Promise.withResolvers<void>();
     const first = this.play("base", onWatch);
     await Promise.race([first, watching]);
     const others = [this.play("plain")];

@@ -16,7 +16,7 @@ const NESTED_SCRIPT = /(?<![\w./-])(?:[\w./-]+\.sh|\.\/[\w./-]+|make)(?![\w./-])
 const defaultFor = (name: string): string =>
   `[$][{]${name}:?[-=][^}]|-z "?[$][{]?${name}|${name} *([?]+|[|][|])=|setdefault[(].${name}`;
 
-/** A script that matches would behave differently with the variable. Node 20 lacks the permission to read a preload. */
+/** A script that matches would behave differently with the variable. With `--permission`, Node may not read the preload. */
 export const CONFLICTS = {
   NODE_OPTIONS: `${defaultFor("NODE_OPTIONS")}|--(experimental-)?permission([^-a-z]|$)`,
   PYTHONPATH: defaultFor("PYTHONPATH"),

@@ -43,8 +43,12 @@ export class LoadReport {
     failure?: readonly [reason: string, message: string],
   ): void {
     const key = `${verb} ${resource}`;
-    const counts = this.countsByOperation.get(key) ?? { verb, resource, latencies: new Latencies(), errors: 0 };
-    this.countsByOperation.set(key, counts);
+    const counts = this.countsByOperation.getOrInsertComputed(key, () => ({
+      verb,
+      resource,
+      latencies: new Latencies(),
+      errors: 0,
+    }));
     counts.latencies.add(ms);
     this.requests++;
     if (!failure) return;

@@ -102,8 +102,9 @@ async function resolveResources(
   const found = new Map<object, ResourceDescription>();
   for (const entry of objects) {
     const { apiVersion, kind } = entry;
-    const discovered = resourcesByApiVersion.get(apiVersion) ?? discoverResources(discovery, apiVersion);
-    resourcesByApiVersion.set(apiVersion, discovered);
+    const discovered = resourcesByApiVersion.getOrInsertComputed(apiVersion, () =>
+      discoverResources(discovery, apiVersion),
+    );
     const resource = (await discovered).find((resource) => resource.kind === kind);
     if (!resource) throw new UserError(`${api.access.url} has no kind ${kind} in ${apiVersion}`);
     found.set(entry, resource);

@@ -13,8 +13,7 @@ import { Header } from "./header.js";
 
 const NONE: ReadonlySet<string> = new Set();
 
-const haveSameKeys = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
-  a.size === b.size && [...a].every((key) => b.has(key));
+const haveSameKeys = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean => a.size === b.size && a.isSubsetOf(b);
 
 /**
  * Returns the keys related to the selection. The same Set instance is returned while its contents are equal, because a

@@ -114,8 +114,7 @@ export class Planner {
 
   private globalNode(name: string, type: CelType): PlanNode {
     if (type.kind === "type") return typeNode(name, type);
-    const slot = this.variableSlots.get(name) ?? this.frameSize++;
-    this.variableSlots.set(name, slot);
+    const slot = this.variableSlots.getOrInsertComputed(name, () => this.frameSize++);
     return suppliedVariableNode(slot, name);
   }
 

@@ -110,9 +110,7 @@ function selectChecks({ level, version }: PodSecurityStandard, features: Feature
   const newest = features.PodSecurityTCPSysctls ? NEWEST_MINOR : 36;
   const minor = version === LATEST ? newest : Math.min(Number(version.slice("v1.".length)), newest);
   const key = `${level}:${minor}`;
-  const checks = checksCache.get(key) ?? composeChecks(level, minor);
-  checksCache.set(key, checks);
-  return checks;
+  return checksCache.getOrInsertComputed(key, () => composeChecks(level, minor));
 }
 
 /** Returns the violations of a standard in a pod or a pod template. */

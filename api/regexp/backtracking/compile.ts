@@ -72,9 +72,7 @@ export class BacktrackingCompiler {
 
   private characterTest({ source, flags }: { source: string; flags: string }): (code: number) => boolean {
     const key = `${flags}/${source}`;
-    const test = this.characterTests.get(key) ?? createCharacterTest(source, flags);
-    this.characterTests.set(key, test);
-    return test;
+    return this.characterTests.getOrInsertComputed(key, () => createCharacterTest(source, flags));
   }
 
   private compileCapture(

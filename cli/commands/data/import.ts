@@ -57,7 +57,5 @@ async function importCluster(paths: readonly string[], flags: ImportFlags, comma
 }
 
 async function readStdin(): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of process.stdin) chunks.push(chunk);
-  return Buffer.concat(chunks);
+  return Buffer.concat(await Array.fromAsync<Buffer>(process.stdin));
 }

@@ -1,4 +1,3 @@
-import { createDeferred } from "../../../client/helpers/deferred.js";
 import type { Cluster, ClusterOptions } from "../../../cluster/index.js";
 import { whenExited, whenOrphaned } from "../../../testing/envtest/parent.js";
 import type { Launcher } from "../../background/detach.js";
@@ -29,7 +28,7 @@ export class UpShutdown {
     this.resolveReady = resolve;
   });
   /** Resolves after `mockube down`, or when the cluster loses its state folder. */
-  private readonly internalStop = createDeferred();
+  private readonly internalStop = Promise.withResolvers<void>();
   /** Whether containers get their grace periods. The data of a fixture or of a cluster in memory is discarded. */
   private graceful: boolean;
   private cluster: Cluster | undefined;
@@ -72,7 +71,7 @@ export class UpShutdown {
 
   markStateLost(error: Error): void {
     this.stateLostError = error;
-    this.internalStop.fulfill();
+    this.internalStop.resolve();
   }
 
   /** Waits until the cluster should stop, and prints "Stopping" if that was requested. */
@@ -120,6 +119,6 @@ export class UpShutdown {
         this.pendingExport = undefined;
         throw error;
       });
-    setImmediate(this.internalStop.fulfill);
+    setImmediate(this.internalStop.resolve);
   }
 }

@@ -16,7 +16,6 @@ import type { Release } from "../../../api/kinds/releases/index.js";
 import { canonicalResourceList, findExceededResources } from "../../../api/kinds/resource-list.js";
 import type { MatchResources } from "../../../api/kinds/schema/api/admissionregistration.v1.js";
 import type { LimitRange, Pod, ResourceQuota } from "../../../api/kinds/schema/api/core.v1.js";
-import { groupBy } from "../../../api/machinery/lists.js";
 import { admitsUnchanged } from "../../../server/pipeline/admission/limitranger.js";
 import { isAdmissionPolicy } from "../../manifests/dependencies.js";
 import { isBuiltInKind } from "../../manifests/order.js";
@@ -32,13 +31,13 @@ export function selectRecordedPods(
   const live = objects.filter(({ metadata, status }) => !metadata.deletionTimestamp && !isTerminalPhase(status?.phase));
   const hasPodPolicy = live.some(mayJudgeGeneratedObjects);
   const namespaced = live.filter(({ metadata }) => metadata.namespace);
-  const generated = [...groupBy(namespaced, ({ metadata }) => metadata.namespace ?? "")]
+  const generated = [...Map.groupBy(namespaced, ({ metadata }) => metadata.namespace ?? "")]
     .filter(
       ([name, members]) => hasPodPolicy || mayGetOtherPods(lookup.find("v1", "Namespace", name), members, release),
     )
     .flatMap(([, members]) => members)
     .filter(({ kind, spec }) => kind !== "ReplicaSet" || spec?.replicas !== 0);
-  const byWorkload = groupBy(generated, (object) => {
+  const byWorkload = Map.groupBy(generated, (object) => {
     const owner = findGenerator(object, lookup);
     return owner && (findGenerator(owner, lookup) ?? owner);
   });

@@ -1,5 +1,4 @@
 import { storageKey } from "../../../api/kinds/kind.js";
-import { createDeferred } from "../../../client/helpers/deferred.js";
 import type { CopyTree } from "../../../host/files/copy-tree.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { startComponents } from "../../assembly/start-components.js";
@@ -100,7 +99,7 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
   const { lifecycle } = plane;
   const { store } = plane.storage;
   const { server } = plane.api;
-  const done = createDeferred();
+  const done = Promise.withResolvers<void>();
   plane.copies.pendingRestore = done.promise;
   const kubelet = plane.components.pods?.kubelet;
   // If the restore fails, the pods that run now are resumed.
@@ -127,7 +126,7 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
     kubelet?.restore(snapshot.checkpoint);
   } finally {
     plane.copies.pendingRestore = undefined;
-    done.fulfill();
+    done.resolve();
     resume(plane);
   }
 }

@@ -1,5 +1,4 @@
 import { Readable } from "node:stream";
-import { createDeferred } from "../../../client/helpers/deferred.js";
 import { ContainerNotFoundError } from "../../../kubelet/server/streaming.js";
 import { badRequest } from "../../../server/errors.js";
 import { isRunning } from "../../../server/streams/containers.js";
@@ -58,9 +57,9 @@ export const createExecCall = (context: CallContext): Exec =>
       );
     if (!isRunning(pod, target.container)) throw notRunning();
 
-    const abandoned = createDeferred();
-    const stdout = collectOutput(MAX_OUTPUT_BYTES, abandoned.fulfill);
-    const stderr = collectOutput(MAX_OUTPUT_BYTES, abandoned.fulfill);
+    const abandoned = Promise.withResolvers<void>();
+    const stdout = collectOutput(MAX_OUTPUT_BYTES, abandoned.resolve);
+    const stderr = collectOutput(MAX_OUTPUT_BYTES, abandoned.resolve);
     const stdin = options.stdin === undefined ? undefined : Readable.from([Buffer.from(options.stdin)]);
     const streams = { stdin, stdout: stdout.stream, stderr: stderr.stream };
     const terminalSize = undefined;
@@ -75,7 +74,7 @@ export const createExecCall = (context: CallContext): Exec =>
         `exec: the command was lost, because node ${pod.spec?.nodeName} of pod ${target.pod} was powered off`,
       );
     });
-    const forgetClient = onClientLeft(context.signal, abandoned.fulfill);
+    const forgetClient = onClientLeft(context.signal, abandoned.resolve);
     // If the output overflows or the client leaves before the command exits, there is no exit code.
     const outcomes = [abandoned.promise, ...(poweredOff ? [poweredOff] : []), session.exited];
     const code = await Promise.race(outcomes).finally(forgetClient);

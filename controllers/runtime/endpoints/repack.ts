@@ -2,7 +2,6 @@
 
 import type { EndpointAddress, EndpointPort, EndpointSubset } from "../../../api/kinds/schema/api/core.v1.js";
 import { compareValues } from "../../../api/machinery/compare.js";
-import { groupBy } from "../../../api/machinery/lists.js";
 import { dumpSubset, dumpSubsetPort, sortByHash } from "./hash.js";
 
 const byAddress = (a: EndpointAddress, b: EndpointAddress): number =>
@@ -71,8 +70,8 @@ function backendsOf(offers: readonly PortOffer[]): { port?: EndpointPort; ready:
 export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubset[] {
   const { addresses, offers } = listOffers(subsets);
   const resolve = (ids: readonly number[]): EndpointAddress[] => ids.map((id) => addresses[id]).sort(byAddress);
-  const backends = [...groupBy(offers, ({ portKey }) => portKey).values()].map(backendsOf);
-  const groups = groupBy(backends, ({ ready, unready }) => `${ready}/${unready}`);
+  const backends = [...Map.groupBy(offers, ({ portKey }) => portKey).values()].map(backendsOf);
+  const groups = Map.groupBy(backends, ({ ready, unready }) => `${ready}/${unready}`);
   const repacked = [...groups.values()].map((group) => {
     const [{ ready, unready }] = group;
     const ports = group.flatMap(({ port }) => port ?? []);

@@ -129,8 +129,7 @@ export class DeviceLedger {
     const { allocated } = this.input;
     const hasDrawn = device.allowMultipleAllocations && (allocated.sharesOf(id) ?? this.shares.get(id));
     if (hasDrawn || !device.consumesCounters?.length) return true;
-    const counters = this.counters.get(pool) ?? new PoolCounters(pool, allocated);
-    this.counters.set(pool, counters);
+    const counters = this.counters.getOrInsertComputed(pool, () => new PoolCounters(pool, allocated));
     if (!counters.tryConsume(device)) return false;
     this.undoLog.push(() => counters.release(device));
     return true;
@@ -142,8 +141,9 @@ export class DeviceLedger {
     owner: string,
   ): boolean {
     if (!selectors?.length) return true;
-    const value = this.celDevices.get(candidate) ?? deviceToCel(candidate.device, candidate.pool.driver);
-    this.celDevices.set(candidate, value);
+    const value = this.celDevices.getOrInsertComputed(candidate, () =>
+      deviceToCel(candidate.device, candidate.pool.driver),
+    );
     const result = this.input.selectors.match(selectors, value);
     if (typeof result !== "boolean") throw new AllocationError(`${owner}: ${result.error}`);
     return result;

@@ -200,12 +200,7 @@ export class ExternalProvisioner {
   }
 
   private recorder(driver: VolumeDriver): EventRecorder {
-    let recorder = this.recorders.get(driver.name);
-    if (!recorder) {
-      recorder = this.ctx.recorder(driverComponent(driver));
-      this.recorders.set(driver.name, recorder);
-    }
-    return recorder;
+    return this.recorders.getOrInsertComputed(driver.name, () => this.ctx.recorder(driverComponent(driver)));
   }
 
   async syncClaim(key: string): Promise<void> {

@@ -9,7 +9,6 @@
 import { BUDGETS } from "../../../api/machinery/budgets.js";
 import type { Pod } from "../../../client/api.js";
 import type { ActivityTracker, Clock } from "../../../client/component/types.js";
-import { createDeferred } from "../../../client/helpers/deferred.js";
 import type { ContainerProgram } from "../../pod/program.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../../pod/real-time.js";
 import type { PodRecord } from "../../pod/records.js";
@@ -85,10 +84,10 @@ export class SimulatedRestore {
   private readonly returning = new Map<string, AwaitedPod>();
   private readonly resumedPrograms: ContainerProgram[] = [];
   private readonly stages = {
-    blocked: createDeferred(),
-    simulated: createDeferred(),
-    visible: createDeferred(),
-    complete: createDeferred(),
+    blocked: Promise.withResolvers<void>(),
+    simulated: Promise.withResolvers<void>(),
+    visible: Promise.withResolvers<void>(),
+    complete: Promise.withResolvers<void>(),
   };
   private readonly reached = new Set<RestoreStage>();
   /** The pods that were not running yet, and start when the servers are back. By `namespace/name`. */
@@ -168,7 +167,7 @@ export class SimulatedRestore {
 
   private reach(stage: RestoreStage): void {
     this.reached.add(stage);
-    this.stages[stage].fulfill();
+    this.stages[stage].resolve();
     for (const key of this.newPods) this.options.wake(key);
     this.newPods.clear();
   }

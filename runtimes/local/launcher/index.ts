@@ -3,7 +3,6 @@
  * `mockube run`, and in the cluster's process for the `run` option.
  */
 import type { Socket } from "node:net";
-import { createDeferred } from "../../../client/helpers/deferred.js";
 import { createLimiter } from "../../../client/helpers/limiter.js";
 import { hasVolumeIn } from "../../common/copy-pauses.js";
 import { type ProcessRoots, suspendProcesses } from "../../common/process-tree.js";
@@ -27,7 +26,7 @@ interface LauncherPause {
   covers(container: RunContainer): boolean;
   /** Resolves to the function that continues the processes. */
   readonly suspended: Promise<() => void>;
-  readonly ended: ReturnType<typeof createDeferred>;
+  readonly ended: PromiseWithResolvers<void>;
 }
 
 export class ProcessLauncher {
@@ -172,7 +171,7 @@ export class ProcessLauncher {
       count: 0,
       covers,
       suspended: this.exclusively(() => suspendProcesses(problem ? [] : listRoots())),
-      ended: createDeferred(),
+      ended: Promise.withResolvers<void>(),
     };
     this.pause.count++;
     this.pause.suspended.then(
@@ -187,6 +186,6 @@ export class ProcessLauncher {
     this.pause = undefined;
     // A failed suspension has already been reported, and has left no process stopped.
     this.exclusively(async () => (await pause.suspended)()).catch(() => {});
-    pause.ended.fulfill();
+    pause.ended.resolve();
   }
 }

@@ -179,9 +179,7 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
     if (reusable) rendered.set(name, reusable);
   }
   const getOrBuild = (key: string, build: () => RenderedDocument): RenderedDocument => {
-    const found = rendered.get(key) ?? build();
-    rendered.set(key, found);
-    return found;
+    return rendered.getOrInsertComputed(key, build);
   };
   const buildV2 = (): RenderedDocument => {
     const routes = [

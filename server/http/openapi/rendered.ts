@@ -42,9 +42,7 @@ export function render(
     },
     protobuf: () => (protobuf ??= toProtobuf(parseDocument(getJson()))),
     gzip(encoded) {
-      const found = compressed.get(encoded) ?? compress(encoded);
-      compressed.set(encoded, found);
-      return found;
+      return compressed.getOrInsertComputed(encoded, () => compress(encoded));
     },
     hash: precomputedHash ?? hashOf(getJson()),
     lastModified,

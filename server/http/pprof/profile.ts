@@ -84,9 +84,7 @@ export function toPprof(profile: CpuProfile): Buffer {
   const result = new OpenApiWriter();
   const strings = new Map([["", 0]]);
   const internString = (text: string): number => {
-    const index = strings.get(text) ?? strings.size;
-    strings.set(text, index);
-    return index;
+    return strings.getOrInsert(text, strings.size);
   };
   const valueType = (type: string, unit: string): OpenApiWriter => {
     const writer = new OpenApiWriter();

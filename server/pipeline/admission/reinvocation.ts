@@ -46,8 +46,6 @@ export class MutationLedger {
 export function createLedgerSource(): (progress: MutationProgress) => MutationLedger {
   const ledgers = new WeakMap<MutationProgress, MutationLedger>();
   return (progress) => {
-    const ledger = ledgers.get(progress) ?? new MutationLedger(progress);
-    ledgers.set(progress, ledger);
-    return ledger;
+    return ledgers.getOrInsertComputed(progress, () => new MutationLedger(progress));
   };
 }

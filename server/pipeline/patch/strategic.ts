@@ -115,9 +115,7 @@ function upsertItems(
   // The indexes of the items with each key, the first one last.
   const indexesByKey = new Map<unknown, number[]>();
   const indexesOf = (key: unknown): number[] => {
-    const indexes = indexesByKey.get(key) ?? [];
-    indexesByKey.set(key, indexes);
-    return indexes;
+    return indexesByKey.getOrInsertComputed(key, () => []);
   };
   for (let index = live.length - 1; index >= 0; index--) indexesOf(getOwnValue(live[index], mergeKey)).push(index);
 

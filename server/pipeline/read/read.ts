@@ -22,9 +22,7 @@ function snapshotStore(store: Store): Store {
     },
     list(prefix, options: StoreListOptions = {}) {
       const cacheKey = JSON.stringify([prefix, options]);
-      const result = lists.get(cacheKey) ?? store.list(prefix, options);
-      lists.set(cacheKey, result);
-      return result;
+      return lists.getOrInsertComputed(cacheKey, () => store.list(prefix, options));
     },
     count: (prefix) => store.count(prefix),
     write: (key, decide) => store.write(key, decide),

@@ -108,8 +108,11 @@ export function planNodePortClaims(entries: readonly ServicePort[], fillsBlanks:
   for (const [index, entry] of entries.entries()) {
     const { port, nodePort } = entry;
     if (!nodePort && !fillsBlanks) continue;
-    const shared = sharedClaims.get(port) ?? { index, wanted: firstNamed.get(port) ?? 0, receivers: [] };
-    sharedClaims.set(port, shared);
+    const shared = sharedClaims.getOrInsertComputed(port, () => ({
+      index,
+      wanted: firstNamed.get(port) ?? 0,
+      receivers: [],
+    }));
     const claim: NodePortClaim =
       nodePort && nodePort !== shared.wanted ? { index, wanted: nodePort, receivers: [] } : shared;
     claim.receivers.push(entry);

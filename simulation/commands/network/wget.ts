@@ -94,10 +94,7 @@ async function fetchResponse(
     if (!/^https?:$/.test(url.protocol)) throw new CommandError(`not an http or ftp url: ${url.href}`);
 
     const tls = url.protocol === "https:" ? loadTlsTrust(process, options) : undefined;
-    let onResolved = (): void => {};
-    const resolved = new Promise<void>((resolve) => {
-      onResolved = resolve;
-    });
+    const { promise: resolved, resolve: onResolved } = Promise.withResolvers<void>();
     const onAttempt = async (address: string): Promise<void> => {
       onResolved();
       await logProgress(`Connecting to ${authority} (${address}:${portOf(url)})\n`);

@@ -135,8 +135,7 @@ export class CarriedChanges extends ClientChanges {
 
     const add = (path: string, node: FileTreeNode | undefined, history: PathHistory): void => {
       const nameContent = (file: FileNode): string => {
-        const name = names.get(file) ?? path;
-        names.set(file, name);
+        const name = names.getOrInsert(file, path);
         contents.set(name, this.bytesOf(file));
         return name;
       };

@@ -155,9 +155,7 @@ export class ChangeStore {
   }
 
   private usageOf(name: string) {
-    const usage = this.contents.get(name) ?? { size: 0, paths: new Set<string>() };
-    this.contents.set(name, usage);
-    return usage;
+    return this.contents.getOrInsertComputed(name, () => ({ size: 0, paths: new Set<string>() }));
   }
 
   private growTo(name: string, size: number): void {

@@ -93,12 +93,7 @@ const isAlpine = ({ entries: { etc } }: FolderEntry): boolean =>
 const nameSetCache = new Map<string, ReadonlySet<string>>();
 /** Splits a list of names into a set, which is cached and shared between images. */
 function parseNameSet(nameList: string): ReadonlySet<string> {
-  let names = nameSetCache.get(nameList);
-  if (!names) {
-    names = new Set(nameList.split(" "));
-    nameSetCache.set(nameList, names);
-  }
-  return names;
+  return nameSetCache.getOrInsertComputed(nameList, () => new Set(nameList.split(" ")));
 }
 
 const INCOMPLETE_LAYER = nested(PACKAGE_FOLDER.slice(1), folder({ incomplete: file("") }));

@@ -126,9 +126,7 @@ function createSniLookup(identity: TlsIdentity): (name: string) => SecureContext
   return (name) => {
     const sniIdentity = identity.forServerName?.(name);
     if (!sniIdentity || sniIdentity === identity) return undefined;
-    const context = sniContexts.get(sniIdentity) ?? createTlsContext(sniIdentity);
-    sniContexts.set(sniIdentity, context);
-    return context;
+    return sniContexts.getOrInsertComputed(sniIdentity, () => createTlsContext(sniIdentity));
   };
 }
 

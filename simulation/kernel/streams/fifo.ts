@@ -47,7 +47,6 @@ const fifos = new WeakMap<object, Fifo>();
 export const isFifoIdle = (pipe: object): boolean => fifos.get(pipe)?.isIdle ?? true;
 
 export function openFifo(pipe: object, path: string, flags: Opening): Descriptor {
-  const fifo = fifos.get(pipe) ?? new Fifo();
-  fifos.set(pipe, fifo);
+  const fifo = fifos.getOrInsertComputed(pipe, () => new Fifo());
   return { ...fifo.open(flags), origin: { kind: "path", path, flags, position: () => (fifo.isEmpty ? 0 : undefined) } };
 }

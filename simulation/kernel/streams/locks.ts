@@ -61,10 +61,7 @@ export function unlock(file: OpenedFile, key = keyOf(file)): void {
 /** Returns a promise that resolves when the file's lock changes, and a function that cancels the wait. */
 export function watchLock(file: OpenedFile): readonly [changed: Promise<void>, stop: () => void] {
   const lock = locks.get(keyOf(file));
-  let notify = (): void => {};
-  const changed = new Promise<void>((resolve) => {
-    notify = resolve;
-  });
+  const { promise: changed, resolve: notify } = Promise.withResolvers<void>();
   if (lock) lock.waiting.add(notify);
   else notify();
   return [changed, () => void lock?.waiting.delete(notify)];

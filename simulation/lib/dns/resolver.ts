@@ -59,13 +59,12 @@ const RCODE_NOERROR = 0;
 /** Sends a query to a DNS server in a pod. Resolves to undefined if there is no response. */
 async function queryPod(process: Process, server: string, question: Uint8Array): Promise<Uint8Array | undefined> {
   const { network } = process.machine;
-  let resolveReply: (answer?: Uint8Array) => void = () => {};
-  const reply = new Promise<Uint8Array | undefined>((resolve) => (resolveReply = resolve));
+  const { promise: reply, resolve: resolveReply } = Promise.withResolvers<Uint8Array | undefined>();
   const socket = network.bind(ANY_PORT, (message) => resolveReply(message));
-  const cancelTimeout = process.after(TIMEOUT_MS, () => resolveReply());
+  const cancelTimeout = process.after(TIMEOUT_MS, () => resolveReply(undefined));
   const sending = socket.send(question, server, DNS_PORT).then((hasListener) => {
     // If nothing listens on the port, stop waiting at once.
-    if (!hasListener) resolveReply();
+    if (!hasListener) resolveReply(undefined);
   });
   process.background(sending);
   try {

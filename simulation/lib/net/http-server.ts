@@ -7,7 +7,7 @@ import {
   type ServerResponse,
 } from "node:http";
 import type { Duplex } from "node:stream";
-import { H2cDecliningRequest } from "../../../api/http/h2c.js";
+import { shouldUpgradeCallback } from "../../../api/http/h2c.js";
 import { UnsendableError } from "../../../api/http/headers.js";
 import { writeResponseHead } from "../../../api/http/outgoing.js";
 import { decodeIfValid } from "../../../api/machinery/url.js";
@@ -209,7 +209,7 @@ export function serveHttp(
   handler: WebHandler,
   { identity, allowsPlaintext, hosts, onUpgrade, counts }: WebServerOptions = {},
 ): () => void {
-  const server = createServer({ IncomingMessage: H2cDecliningRequest }, (message, response) =>
+  const server = createServer({ shouldUpgradeCallback }, (message, response) =>
     respondInChildProcess(process, handler, message, response),
   );
   server.keepAliveTimeout = 0;

@@ -39,8 +39,7 @@ export class DescriptorSaver {
 
     const { origin, file, sink } = descriptor;
     if (origin?.kind === "pipe") {
-      const unread = this.pipes.get(origin.pipe) ?? origin.pipe.listUnread();
-      this.pipes.set(origin.pipe, unread);
+      const unread = this.pipes.getOrInsertComputed(origin.pipe, () => origin.pipe.listUnread());
       return { kind: "pipe", unread, isWriter: sink !== undefined };
     }
     const position = origin?.position();
@@ -64,9 +63,7 @@ export class DescriptorRestorer {
   ) {}
 
   restore(saved: SavedDescriptor): Descriptor {
-    const descriptor = this.restored.get(saved) ?? this.hold(this.create(saved));
-    this.restored.set(saved, descriptor);
-    return descriptor;
+    return this.restored.getOrInsertComputed(saved, () => this.hold(this.create(saved)));
   }
 
   /** This closes the ends of pipes that were closed in the origin. */
@@ -88,8 +85,7 @@ export class DescriptorRestorer {
       case "hook":
         return (saved.kind === "hook" ? this.hookStreams : this.streams)?.get(saved.fd) ?? DEV_NULL;
       case "pipe": {
-        const ends = this.pipes.get(saved.unread) ?? pipe(saved.unread);
-        this.pipes.set(saved.unread, ends);
+        const ends = this.pipes.getOrInsertComputed(saved.unread, () => pipe(saved.unread));
         const [reader, writer] = [this.hold(ends.reader), this.hold(ends.writer)];
         return saved.isWriter ? writer : reader;
       }

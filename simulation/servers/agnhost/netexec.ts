@@ -291,8 +291,7 @@ function createHandler(server: NetexecServer, override: string): WebHandler {
 export async function netexec(process: Process, args: readonly string[]): Promise<number> {
   const { flags } = parseGoFlags(args, FLAGS);
   const port = flags["http-port"];
-  let requestExit: (code: number | undefined) => void = () => {};
-  const exitRequested = new Promise<number | undefined>((resolve) => (requestExit = resolve));
+  const { promise: exitRequested, resolve: requestExit } = Promise.withResolvers<number | undefined>();
   const server: NetexecServer = {
     port,
     startedAt: process.now(),

@@ -114,8 +114,7 @@ async function waitForShutdown(process: Process, delaySeconds: number): Promise<
 export const nettest: AgnhostCommand = async (process, args) => {
   const { flags } = parseGoFlags(args, FLAGS);
   const run: NettestRun = { process, flags, report: new NettestReport(process.machine.hostname) };
-  let exit: (code: number) => void = () => {};
-  const exitCode = new Promise<number>((resolve) => (exit = resolve));
+  const { promise: exitCode, resolve: exit } = Promise.withResolvers<number>();
 
   return serve(process, [[flags.port, createHandler(run, exit)]], () => {
     process.background(waitForShutdown(process, flags["delay-shutdown"]).then(exit));

@@ -29,8 +29,7 @@ export class MongoCommandServer extends MongoServer {
       if (!(error instanceof MongoError)) throw error;
       return { ok: 0, errmsg: error.message, code: error.code, codeName: error.codeName };
     };
-    const session = this.sessions.get(connection) ?? { connection };
-    this.sessions.set(connection, session);
+    const session = this.sessions.getOrInsertComputed(connection, () => ({ connection }));
     try {
       const reply = this.runCommand(session, db, command);
       if (reply instanceof Promise) this.process.background(reply.catch(toErrorReply).then(send));

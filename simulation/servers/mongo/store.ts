@@ -82,8 +82,7 @@ export class MongoStore {
       this.collections.delete(collection);
       return;
     }
-    const documents = this.collections.get(collection) ?? new Map<string, MongoDocument>();
-    this.collections.set(collection, documents);
+    const documents = this.collections.getOrInsertComputed(collection, () => new Map());
     if (document) documents.set(key, document);
     else documents.delete(key);
   }

@@ -257,8 +257,7 @@ export class SqlConnection {
     this.isPastDeadline = () => hasUsed(timeFactor * CPU_LIMIT_MS);
     try {
       work((sql, values) => {
-        const statement = prepared.get(sql) ?? this.database.prepare(sql);
-        prepared.set(sql, statement);
+        const statement = prepared.getOrInsertComputed(sql, () => this.database.prepare(sql));
         for (const [i, value] of values.entries()) {
           // Bind numbers as doubles, because `bind()` would treat a large one such as 1e30 as a 64-bit integer, which
           // overflows.

@@ -142,9 +142,11 @@ export class SqlInitialization {
   private divergenceOf(session: ScriptSession): SessionDivergence {
     const names = [session.user.name, session.database ?? ""];
     const isInOtherSchema = names.some((name) => this.namesWithOtherSchema.has(name.toLowerCase()));
-    const divergence = this.divergences.get(session) ?? { isInOtherSchema, openConditions: 0, staleValues: new Set() };
-    this.divergences.set(session, divergence);
-    return divergence;
+    return this.divergences.getOrInsertComputed(session, () => ({
+      isInOtherSchema,
+      openConditions: 0,
+      staleValues: new Set(),
+    }));
   }
 
   /** Throws if an earlier skip would make the statement write to the wrong table, or write a wrong value. */

@@ -195,8 +195,7 @@ export class SqlStore {
    * returns a function that removes it.
    */
   async waitForChange(process: Process, addWakeUp: (done: () => void) => (() => void) | undefined): Promise<void> {
-    let done = (): void => {};
-    const changed = new Promise<void>((resolve) => (done = resolve));
+    const { promise: changed, resolve: done } = Promise.withResolvers<void>();
     this.listeners.add(done);
     const cancel = addWakeUp(done);
     await process.until(changed).finally(() => {

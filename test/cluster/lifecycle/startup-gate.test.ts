@@ -1,7 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { createActivity } from "../../../client/component/activity.js";
-import { createDeferred } from "../../../client/helpers/deferred.js";
 import { type GatedStart, StartupGate } from "../../../cluster/lifecycle/startup-gate.js";
 
 /** The gate takes a few turns of the event loop to see that the components are idle. */
@@ -18,7 +17,11 @@ function busy(kind: "new" | "fork" | "large") {
   const starts: Record<typeof kind, GatedStart> = {
     new: { kind: "at-once" },
     fork: { kind: "fork", ensureStarted: async () => {} },
-    large: { kind: "deferred", ensureStarted: () => createDeferred().promise, whenAcceptingWork: async () => {} },
+    large: {
+      kind: "deferred",
+      ensureStarted: () => Promise.withResolvers<void>().promise,
+      whenAcceptingWork: async () => {},
+    },
   };
   const kubelet = {
     hasSyncedPod: (uid: string) => known.has(uid),
@@ -58,11 +61,11 @@ describe("the startup gate of a busy cluster", () => {
     const { activity, gate } = busy("new");
     expect(await outcome(gate.wait("unseen"))).toBe("goes on");
     activity.end();
-    const started = createDeferred();
+    const started = Promise.withResolvers<void>();
     gate.closeUntil(started.promise);
     const waiting = Promise.race([gate.wait(), gate.waitAsApiServer()]);
     expect(await outcome(waiting)).toBe("waits");
-    started.fulfill();
+    started.resolve();
     expect(await outcome(waiting)).toBe("goes on");
   });
 });

@@ -74,7 +74,6 @@ describe("DNS: responder", () => {
   it("serves records and negative answers to Node's resolver", async () => {
     const dns = resolver(await start());
     expect(await dns.resolve4(`web-0.nginx.${D}`, { ttl: true })).toEqual([{ address: "10.244.0.5", ttl: 5 }]);
-    // Node 24 adds a `type` field to each record
     expect(await dns.resolveSrv(`_web._tcp.nginx.${D}`)).toMatchObject([
       { name: `web-0.nginx.${D}`, port: 80, priority: 0, weight: 100 },
     ]);

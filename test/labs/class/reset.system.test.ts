@@ -1,7 +1,6 @@
 import path from "node:path";
 import type { Page } from "playwright-core";
 import { beforeAll, describe, expect, it } from "vitest";
-import { createDeferred } from "../../../client/helpers/deferred.js";
 import { connect } from "../../../client/remote/cluster-api.js";
 import type { LabClass } from "../../../labs/class/class.js";
 import { runHostScript } from "../../../labs/commands/run.js";
@@ -70,8 +69,8 @@ describe("a reset", () => {
   it.runIf(hasTool("kubectl"))(
     "does not wait for a pod that loops on a full budget, even in the snapshot",
     async () => {
-      const filled = createDeferred();
-      const { board, learner, api, sh } = await open({}, { onDiskLimit: () => filled.fulfill() });
+      const filled = Promise.withResolvers<void>();
+      const { board, learner, api, sh } = await open({}, { onDiskLimit: () => filled.resolve() });
       expect(await sh(writer("while true; do i=$((i+1)); echo x > /data/$i; done"))).toMatchObject({ exitCode: 0 });
       await filled.promise;
       await learner.request("/lab/next", {});

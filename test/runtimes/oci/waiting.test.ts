@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { createDeferred } from "../../../client/helpers/deferred.js";
 import { Pull } from "../../../runtimes/oci/pull.js";
 import { stopContainers } from "../../../runtimes/oci/shutdown.js";
 import { parseReaction } from "../../../runtimes/oci/signals.js";
@@ -17,7 +16,7 @@ function fake({
   isSignalled = false,
   handlesFrom = 0,
 }) {
-  const exit = createDeferred();
+  const exit = Promise.withResolvers<void>();
   const seen: Record<string, number> = {};
   const record = (name: string) => (seen[name] = Math.round(Date.now() / 1000));
   return {
@@ -28,7 +27,7 @@ function fake({
     exited: exit.promise,
     signal() {
       record("signal");
-      setTimeout(exit.fulfill, saves * 1000);
+      setTimeout(exit.resolve, saves * 1000);
     },
     mayHaveStopSignal: () => isSignalled,
     handlesStopSignal: () => Date.now() >= handlesFrom * 1000,
@@ -36,7 +35,7 @@ function fake({
     repeatLostStopSignal: vi.fn(() => false),
     kill() {
       record("kill");
-      exit.fulfill();
+      exit.resolve();
     },
   };
 }

@@ -1,5 +1,3 @@
-// on Node 20, node:tls breaks if it is first loaded after a call of toLegacyObject
-import "node:tls";
 import { X509Certificate } from "node:crypto";
 import { beforeAll, describe, expect, it } from "vitest";
 import { parseCertificateRequest } from "../../../api/kinds/certificates/request.js";

@@ -126,8 +126,9 @@ export function compileRules(
     const { rule = "", messageExpression = "", optionalOldSelf = false } = source;
     if (rule.trim() === "") return { source, rule: undefined, message: undefined, usesOldSelf: false, field: "" };
 
-    const environment = environments.get(optionalOldSelf) ?? createEnvironment(declared, optionalOldSelf);
-    environments.set(optionalOldSelf, environment);
+    const environment = environments.getOrInsertComputed(optionalOldSelf, () =>
+      createEnvironment(declared, optionalOldSelf),
+    );
     const compiled = compile(environment, rule, "bool", isCelRevised);
     if ("error" in compiled) return { source, rule: compiled, message: undefined, usesOldSelf: false, field: "" };
     return {

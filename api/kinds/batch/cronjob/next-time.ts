@@ -40,9 +40,7 @@ class WallClock implements TimeZone {
   }
 
   private lookUp(at: number): number {
-    const offsetMs = this.knownOffsets.get(at) ?? this.zone.offsetMsAt(at);
-    this.knownOffsets.set(at, offsetMs);
-    return offsetMs;
+    return this.knownOffsets.getOrInsertComputed(at, () => this.zone.offsetMsAt(at));
   }
 }
 

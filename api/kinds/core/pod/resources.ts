@@ -177,8 +177,7 @@ function checkClaimUses(
   report.each("claims", claims, ({ name, request }, item) => {
     if (!name) return item.required("");
     const [groupName] = name.split("/", 1);
-    const earlier = groups.get(groupName) ?? new Set<string>();
-    groups.set(groupName, earlier);
+    const earlier = groups.getOrInsertComputed(groupName, () => new Set());
     checkClaimOverlap(name, request, earlier, item);
     if (!podClaims.has(name)) item.add(unknownClaimError(name, podClaims, item.path()));
   });

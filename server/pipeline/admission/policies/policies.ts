@@ -117,8 +117,6 @@ export function createPolicySource<S extends PolicySpec, E>(
   const getCache = cacheUntilChange(store, [kind, bindingKind], () => new Map<unknown, ReturnType<typeof read>>());
   return (at) => {
     const cache = getCache();
-    const policies = cache.get(at) ?? read(at);
-    cache.set(at, policies);
-    return policies;
+    return cache.getOrInsertComputed(at, () => read(at));
   };
 }

@@ -17,8 +17,7 @@ const annotationsByRequest = new WeakMap<RequestContext, Map<string, string>>();
 export function addAuditAnnotation(ctx: RequestContext, key: string, value: string, level?: "Request"): void {
   // Ignore keys that are not a valid `prefix/name`. `isQualifiedName` returns a list of errors.
   if (!ctx.annotate || key.split("/").length !== 2 || isQualifiedName(key).length > 0) return;
-  const recorded = annotationsByRequest.get(ctx) ?? new Map<string, string>();
-  annotationsByRequest.set(ctx, recorded);
+  const recorded = annotationsByRequest.getOrInsertComputed(ctx, () => new Map());
   const earlierValue = recorded.get(key);
   if (earlierValue !== undefined && earlierValue !== value) return;
   recorded.set(key, value);

@@ -151,10 +151,7 @@ class Curl {
       this.stage = "Connection";
       return this.printVerbose("*", [`  Trying ${address}:${portOf(request.url)}...`]);
     };
-    let onConnect = (): void => {};
-    const connected = new Promise<void>((resolve) => {
-      onConnect = resolve;
-    });
+    const { promise: connected, resolve: onConnect } = Promise.withResolvers<void>();
     const limitMs = timeoutMs ?? parseDuration(options.value("m") ?? "0");
     const connectBy = limitMs ? process.now() + limitMs : undefined;
     const reply = sendRequest(process, { ...request, connectBy }, onAttempt, onConnect);

@@ -27,11 +27,9 @@ export class AwkStreams {
   /** Returns the writer for a redirection of `print`, and opens the file or command on first use. */
   openOutput(operator: ">" | ">>" | "|", name: string): BufferedOutput {
     if (operator !== "|" && (name === "/dev/stdout" || name === "-")) return this.stdout;
-    let stream = this.outputs.get(name);
-    if (!stream) {
-      stream = operator === "|" ? this.openPipeToCommand(name) : this.openFileForWriting(name, operator === ">>");
-      this.outputs.set(name, stream);
-    }
+    const stream = this.outputs.getOrInsertComputed(name, () =>
+      operator === "|" ? this.openPipeToCommand(name) : this.openFileForWriting(name, operator === ">>"),
+    );
     return stream.handle;
   }
 
