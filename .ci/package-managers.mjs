@@ -72,7 +72,7 @@ try {
   const tarball = args[0]?.endsWith(".tgz") ? args.shift() : pack();
   const names = args.length > 0 ? args : Object.keys(MANAGERS);
   if (names.some((name) => name !== "npm"))
-    shell(`npm install --no-audit --prefix "${tools}" pnpm@10.34.10 @yarnpkg/cli-dist@4.19.0`, scratch);
+    shell(`npm install --no-audit --prefix "${tools}" pnpm@12.31.0 @yarnpkg/cli-dist@4.19.0`, scratch);
   for (const name of names) tryManager(name, tarball);
 } finally {
   rmSync(scratch, { recursive: true, force: true });

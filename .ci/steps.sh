@@ -29,9 +29,9 @@ durations=$scratch/durations kept_durations=${MOCKUBE_TEST_DURATIONS:-}
 touch "$durations" && chmod a+w "$durations"
 export MOCKUBE_TEST_DURATIONS=$durations
 
-# Everything runs on Node 26 with npm 12, except the steps that call use_node_20.
-node_20_path=$scratch/node-20:$PATH
-node_26_path=$scratch/npm-12/bin:$scratch/node-26:$PATH:$scratch/servers/bin
+# Everything runs with npm 12, except the steps that call use_new_users_clone.
+own_path=$PATH
+ci_path=$scratch/npm-12/bin:$PATH:$scratch/servers/bin
 
 # run_step NAME: runs step_NAME in a subshell, and says how it went and how long it took
 run_step() {
@@ -56,7 +56,7 @@ in_background() {
 }
 join_background() { wait && { [ ! -f "$scratch/background" ] || cat "$scratch/background"; }; }
 
-# prepare [NAME…]: selects these steps, or all, and provides both versions of Node
+# prepare [NAME…]: selects these steps, or all, and provides npm 12
 prepare() {
   local name
   for name; do
@@ -64,8 +64,8 @@ prepare() {
   done
   selected=${*:-$STEPS}
   [ -z "$(git status --porcelain)" ] || echo "Your uncommitted changes are not tested." >&2
-  run_step node-versions || finish
-  export PATH=$node_26_path
+  run_step npm || finish
+  export PATH=$ci_path
 }
 
 # Prints the slowest test files, and keeps the whole list in the file that the caller's MOCKUBE_TEST_DURATIONS names.
@@ -123,23 +123,9 @@ step_tools() {
   return $missing
 }
 
-# link_node MAJOR: links that version's node, npm and npx into $scratch/node-MAJOR. They come from the bin folder in
-# MOCKUBE_NODE_<MAJOR>, from the PATH, or else from conda-forge, whose other programs must not shadow the machine's.
-link_node() {
-  local variable=MOCKUBE_NODE_$1 program
-  local search=${!variable:-$PATH}
-  if [ -z "${!variable:-}" ] && [[ $(node --version) != v$1.* ]]; then
-    micromamba create -y -q -p "$scratch/conda-$1" -c conda-forge "nodejs=$1" || return 1
-    search=$scratch/conda-$1/bin
-  fi
-  mkdir "$scratch/node-$1"
-  for program in node npm npx; do ln -s "$(PATH=$search command -v $program)" "$scratch/node-$1/$program" || return 1; done
-  "$scratch/node-$1/node" --version | grep "^v$1\."
-}
-
-step_node_versions() {
-  link_node 20 && link_node 26 || return 1
-  PATH=$node_26_path
+step_npm() {
+  PATH=$ci_path
+  node --version || return 1
   npm install --global --prefix "$scratch/npm-12" npm@12 && hash -r && npm --version | grep '^12\.'
 }
 
@@ -149,16 +135,13 @@ enter_clone() {
   { [ -d "$scratch/$1" ] || git clone -q --no-hardlinks "$checkout" "$scratch/$1"; } && cd "$scratch/$1" || return 1
 }
 
-# Node 20 has a clone of its own, because it gets other native packages.
-use_node_20() { PATH=$node_20_path && enter_clone "with space/mockube"; }
+# A second clone, in a path with a space, and with the npm that comes with Node.
+use_new_users_clone() { PATH=$own_path && enter_clone "with space/mockube"; }
 
 # ensure_installed [WRAPPER…]: installs and builds, unless an earlier step has
 # shellcheck disable=SC2120
 ensure_installed() { [[ -d node_modules && -x dist/cli/main.js ]] || "$@" npm ci; }
 use_installed_clone() { enter_clone mockube && ensure_installed; }
-
-# uses_sqlite DRIVER
-uses_sqlite() { logged node .ci/native.mjs && grep -q "$1" "$log"; }
 
 # readme NAME: the commands of the README's block that is marked ```sh NAME, joined with &&
 readme() {

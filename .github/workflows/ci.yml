@@ -15,7 +15,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # The steps of .ci/run and some of .ci/release, in parallel jobs. The job `test` covers the step storage-20.
+  # The steps of .ci/run and some of .ci/release, in parallel jobs.
   ci:
     name: ${{ matrix.name }}
     strategy:
@@ -28,58 +28,44 @@ jobs:
           - { name: system 2, command: MOCKUBE_TEST_SHARD=2/4 bash .ci/run system }
           - { name: system 3, command: MOCKUBE_TEST_SHARD=3/4 bash .ci/run system }
           - { name: system 4, command: MOCKUBE_TEST_SHARD=4/4 bash .ci/run system }
-          - { name: integrations, command: bash .ci/run start vitest-5 languages package real-images }
+          - { name: integrations, command: bash .ci/run start vitest-4 languages package real-images }
           - { name: labs, command: bash .ci/release labs }
           - { name: packages, command: bash .ci/release package-lint package-managers examples }
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
-      # for Node 20, Redis and PostgreSQL
+      # for Redis and PostgreSQL
       - uses: mamba-org/setup-micromamba@v3
       # a class's terminals and the pods' network need user namespaces
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: ${{ matrix.command }}
 
   # The remaining jobs need systems that .ci/run does not have.
-  test:
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [ubuntu-24.04, macos-latest]
-        # Node 20 uses libsql, and later versions use better-sqlite3
-        node: [20, 22, 24, 26]
-        # the job `core` runs these tests
-        exclude: [{ os: ubuntu-24.04, node: 26 }]
-    runs-on: ${{ matrix.os }}
+  macos:
+    runs-on: macos-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       # also builds dist/
       - run: npm ci
       - run: npm test
-      - name: Run the remaining storage tests on libsql
-        if: matrix.os == 'ubuntu-24.04' && matrix.node == 20
-        shell: bash
-        run: |
-          node .ci/native.mjs | grep libsql
-          npm run test:system -- test/storage
 
   windows:
     # Many tests need a POSIX shell, so this runs the checks of scripts/wine. The runner has kubectl.
     runs-on: windows-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -119,8 +105,11 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v5
-      # builds this checkout with the runner's own Node
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
+      # builds this checkout
       - uses: ./
         with:
           start: true
@@ -132,5 +121,5 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - run: bash .ci/compose.sh

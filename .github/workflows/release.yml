@@ -18,8 +18,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - name: Check that the tag matches package.json
@@ -43,7 +43,7 @@ jobs:
           venv/bin/pip install --quiet "$GITHUB_WORKSPACE"/packages/pytest_mockube-*.whl \
             --requirement "$GITHUB_WORKSPACE/languages/python/example/requirements.txt"
           venv/bin/pytest -q
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: packages
           path: packages
@@ -62,11 +62,11 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
-      # The packages contain this Node. Node 26 would need libatomic, which small Linux images lack.
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      # The packages contain this Node.
+      - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: azure/setup-kubectl@v4
         with:
           # The action's own choice can be 1.31, which is too old for the default Kubernetes version.
@@ -80,7 +80,7 @@ jobs:
       - name: Write the checksums
         working-directory: packages/standalone
         run: shasum -a 256 -- *.tar.gz *.whl > SHA256SUMS
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: standalone-${{ matrix.platform }}
           path: packages/standalone

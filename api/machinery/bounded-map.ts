@@ -10,4 +10,14 @@ export class BoundedMap<K, V> extends Map<K, V> {
     if (this.size > this.limit) this.delete(this.keys().next().value as K);
     return this;
   }
+
+  // Map's own versions of these two do not call `set`, and so would pass the limit.
+  override getOrInsert(key: K, value: V): V {
+    return this.getOrInsertComputed(key, () => value);
+  }
+
+  override getOrInsertComputed(key: K, compute: (key: K) => V): V {
+    if (!this.has(key)) this.set(key, compute(key));
+    return this.get(key) as V;
+  }
 }

@@ -3,7 +3,7 @@
 # usage: bash scripts/wine/programs.sh FOLDER
 set -euo pipefail
 folder=$(realpath "$1")
-micromamba create -y -q -p "$folder" --platform win-64 -c conda-forge nodejs=22
+micromamba create -y -q -p "$folder" --platform win-64 -c conda-forge nodejs=26
 
 # conda-forge has no kubectl for Windows. Without inlining and debugging information, it compiles faster.
 mkdir "$folder/kubectl-source" && cd "$folder/kubectl-source"
