@@ -37,12 +37,17 @@ async function importCluster(paths: readonly string[], flags: ImportFlags, comma
     "../../../cluster/copies/import-export/index.js"
   );
   const manifests = [];
+  const emptySources: string[] = [];
   for (const path of paths) {
     const source = path === "-" ? "standard input" : path;
     const found = path === "-" ? await parseManifests(await readStdin(), source) : await readManifestsAtPath(path);
-    if (found.length === 0) warn(`${source} contains no objects, so nothing was imported from it`);
+    if (found.length === 0) emptySources.push(source);
     manifests.push(found);
   }
+  // In a pipe, this is the only sign that the command before it has failed.
+  if (emptySources.length === paths.length)
+    throw new UserError(`no objects passed to import: there are none in ${emptySources.join(" or ")}`);
+  for (const source of emptySources) warn(`${source} contains no objects, so nothing was imported from it`);
   const client = createJsonApiClient(api.access);
   try {
     const { created, changed, unchanged, createdNamespaces, errors } = await importInto(client, manifests.flat(), {

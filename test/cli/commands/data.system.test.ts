@@ -58,6 +58,13 @@ describe("mockube up --from, export and import", () => {
       stderr: expect.stringMatching(/^[^\n]*standard input contains no objects, so nothing was imported from it\n$/),
     });
   });
+  it.each(["", "# Source: a.yaml\n---\n"])("fails if all of its input is %j, as kubectl does", async (input) => {
+    expect(await call(["import", "-"], input)).toEqual({
+      code: 1,
+      stdout: "",
+      stderr: "mockube: no objects passed to import: there are none in standard input\n",
+    });
+  });
   it("reports rejected objects and imports the rest", async () => {
     const { code, stdout, stderr } = await call(["import", "-", "a.yaml"], config("third", "dato: {}\n"));
     expect([code, stdout]).toEqual([1, "0 objects created, 0 changed, 1 unchanged\n"]);
