@@ -5,6 +5,7 @@ import type { Container, Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { parseReference } from "../../api/machinery/image-reference.js";
 import { quantityValue } from "../../api/machinery/quantity.js";
 import { type Pod, SERVICES } from "../../client/api.js";
+import { hasUserPath } from "../../client/disks/disk-identity.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { containerStatusesOf } from "../../client/helpers/pod-util.js";
@@ -22,7 +23,10 @@ import { isHelmTest, podSpecField, podsOf, topWorkloadOf } from "../objects/work
 type VolumeSources = Pick<Volume, "hostPath" | "nfs"> & { readonly local?: { readonly path: string } | undefined };
 
 function sourcesOf({ informers }: CheckContext, pod: Pod, volume: Volume): VolumeSources {
-  return findNamedVolume(informers, pod.metadata.namespace, claimOf(pod, volume))?.spec ?? volume;
+  const persistent = findNamedVolume(informers, pod.metadata.namespace, claimOf(pod, volume));
+  if (!persistent) return volume;
+  // A provisioner has created or found the folder of its volume.
+  return hasUserPath(persistent) ? persistent.spec : { nfs: persistent.spec.nfs };
 }
 
 function isServiceName({ informers, clusterDomain }: CheckContext, pod: Pod, server: string): boolean {

@@ -56,6 +56,13 @@ describe("what a pass has assumed", () => {
     ]);
   });
 
+  it("assumes nothing about a folder that a provisioner has created", async () => {
+    const cluster = await start({ environment: "k3s" });
+    await cluster.apply([claim(), withVolume({ persistentVolumeClaim: { claimName: "data" } })]);
+    expect(await assumptionsOf(cluster)).toEqual([]);
+    expect(await cluster.list("pv")).toMatchObject([{ spec: { local: {} }, status: { phase: "Bound" } }]);
+  });
+
   it.each<[string, Manifest[]]>([
     ["a folder of every node", [hostPath("/var/log/", "Directory")]],
     ["a folder of the kubelet", [hostPath("/var/lib/kubelet/plugins_registry", "Directory")]],
