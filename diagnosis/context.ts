@@ -42,7 +42,8 @@ export type ContainerFacts = Pick<
 
 /** What is on the storage of a volume. The volume's object need not exist any more. */
 export interface VolumeFiles {
-  hasFiles(volume: PersistentVolume): boolean;
+  /** With `subPath`, only that folder of the volume counts. */
+  hasFiles(volume: PersistentVolume, subPath?: string): boolean;
   /** Undefined for a folder on a node's own disk, and for storage that is missing. */
   usedBytes(volume: PersistentVolume): number | undefined;
 }
@@ -68,7 +69,7 @@ export interface CheckContext extends ContainerFacts, AdviceReader, SearchContex
   readonly skipHistory: SkipHistory;
   readonly dataHistory: DataHistory;
   readonly volumeFiles: VolumeFiles;
-  /** Why the last pod that a Job deleted had failed, by the Job's UID. */
+  /** Why the last pod that a Job deleted had failed, by the Job's UID, and why a Helm test had, by `keyOfObject`. */
   readonly deletedPods: Map<string, Advice>;
   /** The deleted pods that had these addresses last. */
   readonly formerAddresses: Map<string, FormerPod>;

@@ -1,6 +1,7 @@
 /** Shows the diagnosis and the kubelets' metrics what is on the storage of volumes. */
-import { existsSync } from "node:fs";
+import { existsSync, lstatSync } from "node:fs";
 import { join } from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { NODES, type PersistentVolume } from "../../client/api.js";
 import { createDiskFolders, type DiskLocation, hasOnlyFolders } from "../../client/disks/disk-folders.js";
 import { hasUserPath, identifyDisk } from "../../client/disks/disk-identity.js";
@@ -38,20 +39,30 @@ export function createVolumeFiles({
       found.folder !== name && found.folder.startsWith("pvc-") && identifyDisk(volume)?.isProvisionedAs?.(name);
     return isAnothers ? undefined : found;
   };
-  const hasFilesOnNodes = (volume: PersistentVolume): boolean => {
+  /** A link on the way counts as a file, and is not followed. */
+  const hasFilesBelow = (top: string, subPath: string): boolean => {
+    let folder = top;
+    for (const name of normalizePath(subPath).split("/").filter(Boolean)) {
+      folder = folders.hostPath(folder, name);
+      const isFolder = unlessThrows(() => lstatSync(folder, { throwIfNoEntry: false })?.isDirectory() ?? "missing");
+      if (isFolder !== true) return isFolder !== "missing";
+    }
+    return !hasOnlyFolders(folder);
+  };
+  const hasFilesOnNodes = (volume: PersistentVolume, subPath: string): boolean => {
     const path = normalizePath((volume.spec.hostPath ?? volume.spec.local)?.path ?? "");
     const hasFilesOn = (node: string): boolean =>
       folders.fileKindOnNode(node, path) === "directory" &&
-      !hasOnlyFolders(folders.hostPath(folders.path("node", node), path));
+      hasFilesBelow(folders.hostPath(folders.path("node", node), path), subPath);
     const nodes = informers().informer(NODES).list();
     return nodes.some(({ metadata: { name = "", labels = {} } }) => volumeFitsNode(volume, labels) && hasFilesOn(name));
   };
   return {
-    hasFiles(volume) {
+    hasFiles(volume, subPath = "") {
       const found = findDisk(volume);
-      if (!found) return hasUserPath(volume) && hasFilesOnNodes(volume);
+      if (!found) return hasUserPath(volume) && hasFilesOnNodes(volume, subPath);
       const folder = folders.hostPath(join(root, found.folder), found.path ?? "");
-      return existsSync(folder) && !hasOnlyFolders(folder);
+      return existsSync(folder) && hasFilesBelow(folder, subPath);
     },
     usedBytes(volume) {
       const found = findDisk(volume);
@@ -75,6 +86,6 @@ export const measureMountedVolume =
 
 /** Without kubelets, nothing has written to a volume. */
 export const lazyVolumeFiles = (files: () => VolumeFiles | undefined): VolumeFiles => ({
-  hasFiles: (volume) => files()?.hasFiles(volume) ?? false,
+  hasFiles: (volume, subPath) => files()?.hasFiles(volume, subPath) ?? false,
   usedBytes: (volume) => files()?.usedBytes(volume),
 });

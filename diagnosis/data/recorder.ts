@@ -44,6 +44,7 @@ import { wasErased } from "../storage/fate.js";
 import { configOfPod } from "../storage/forecast.js";
 import { describeKeyReader, type SecretKeyReader, withClientKeys } from "./client-keys.js";
 import { explainDeletion, findDroppingRelease, reviewClientDeletion } from "./deletions.js";
+import { describeRuns, forgetFailedStarts } from "./failed-starts.js";
 
 const MAX_MOUNTS_PER_VOLUME = 32;
 /** A spec can have a megabyte, and the history holds a thousand. */
@@ -80,7 +81,8 @@ function addMounts(known: readonly MountRecord[], added: readonly MountRecord[])
     if (mount.user.ref.kind === "Pod" && known.some(({ user }) => user.ref.kind !== "Pod")) continue;
     // A replica keeps the first ordinal under which it got its data, for `wasScaledDown`.
     const user = { ...mount.user, replica: mount.user.replica && (earlier?.user.replica ?? mount.user.replica) };
-    mounts.set(viewOf(mount), { ...mount, user, since: earlier?.since ?? mount.since });
+    const { since, firstPodUid } = earlier ?? mount;
+    mounts.set(viewOf(mount), { ...mount, user, since, firstPodUid });
   }
   return [...mounts.values()].slice(-MAX_MOUNTS_PER_VOLUME);
 }
@@ -102,7 +104,7 @@ const findNodeOfFolder = (volume: PersistentVolume, pod: Pod): string | undefine
 
 function recordMounts(context: CheckContext, pod: Pod, readers: ReadonlyMap<unknown, SecretKeyReader>): void {
   const { informers, dataHistory } = context;
-  const { namespace = "", deletionTimestamp, resourceVersion } = pod.metadata;
+  const { namespace = "", uid, deletionTimestamp, resourceVersion } = pod.metadata;
   if (deletionTimestamp || !hasClaims(pod)) return;
   const workload = topWorkloadOf(informers, pod);
   const volumes = hasLastingData(pod, workload) && dataHistory.forNamespace(namespace)?.volumes;
@@ -120,7 +122,14 @@ function recordMounts(context: CheckContext, pod: Pod, readers: ReadonlyMap<unkn
     const user = describeUser(informers, workload, pod, claim);
     const node = findNodeOfFolder(volume, pod);
     const since = Number(resourceVersion);
-    const added = mounts.map((mount) => ({ ...mount, user, since, program: programs.get(mount.container), node }));
+    const added = mounts.map((mount) => ({
+      ...mount,
+      user,
+      since,
+      firstPodUid: uid,
+      program: programs.get(mount.container),
+      node,
+    }));
     const record: VolumeRecord = {
       ...newRecord(volume),
       firstRevisionUid: known?.mounts.length ? known.firstRevisionUid : user.installation?.revision?.uid,
@@ -223,13 +232,14 @@ export const recordDataHistory = (context: CheckContext): Controller => ({
     const readers = new Map<unknown, SecretKeyReader>();
     const recordPod = (pod: Pod): void => {
       recordMounts(context, pod, readers);
+      forgetFailedStarts(context, pod);
       recordClientKeys(context, pod, readers);
     };
     const onPodUpdate = (pod: Pod, old: Pod): void => {
       const isNewPhase = pod.status?.phase !== old.status?.phase;
       if (isNewPhase && pod.status?.phase === "Succeeded") recordHook(context, pod);
-      if (isNewPhase || isPodReady(pod) !== isPodReady(old) || controllerOf(pod)?.uid !== controllerOf(old)?.uid)
-        recordPod(pod);
+      const isNewState = isPodReady(pod) !== isPodReady(old) || describeRuns(pod) !== describeRuns(old);
+      if (isNewPhase || isNewState || controllerOf(pod)?.uid !== controllerOf(old)?.uid) recordPod(pod);
     };
     const onVolumeUpdate = (volume: PersistentVolume, old: PersistentVolume): void => {
       const { claimRef, persistentVolumeReclaimPolicy: policy } = volume.spec;

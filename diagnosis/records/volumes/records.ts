@@ -34,6 +34,8 @@ export interface MountRecord extends ClaimMount {
   readonly user: MountUser;
   /** The resourceVersion at which a pod first ran with this mount. It orders the records. */
   readonly since: number;
+  /** The UID of that pod. Absent in a record from mockube 2.0 or earlier. */
+  readonly firstPodUid?: string | undefined;
   /** From `programOf`. Absent in a record from mockube 1.9. */
   readonly program?: string | undefined;
   /** Set if the volume is a folder of whichever node runs the pod. */
