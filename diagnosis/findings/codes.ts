@@ -14,6 +14,10 @@ export const FINDINGS = {
   NotReady: finding(["error"], "A rollout or Job is unfinished. A CronJob is judged by its latest Job."),
   Failed: finding(["error"], "A Job or pod has failed."),
   HelmReleaseFailed: finding(["error"], "The latest revision of a Helm release has failed."),
+  HelmTestFailed: finding(
+    ["error", "warning"],
+    "Helm has recorded that [a test of the latest revision has failed](check.md#helm-releases), and the test's pod or Job is gone or still running. It is a warning if that has succeeded since.",
+  ),
   HelmReleasePending: finding(
     ["warning", "note"],
     "The latest revision of a Helm release is pending. It is a warning after five minutes, once its workloads and hooks have been finished for a minute.",
@@ -161,8 +165,8 @@ export const FINDINGS = {
   InvalidCorefile: finding(["warning"], "DNS has rejected the Corefile in ConfigMap `kube-system/coredns`."),
   WriteLoop: finding(["warning"], "A client [keeps changing a field](../testing.md#find-write-loops)."),
   DanglingReference: finding(
-    ["warning", "note"],
-    "A [field names](check.md#references) an object, key, file, port or listener that does not exist, or lacks a ReferenceGrant. It is a warning for a port or listener, unless a NetworkPolicy also opens other ports. It is a warning too if a Gateway's or route's condition confirms it, or if there is a near miss: a typo, a prefix, or the same name in another namespace or kind. Also a warning for a `$(NAME)` in `env` that is defined further down, and for the Service of a webhook with `failurePolicy: Fail`.",
+    ["error", "warning", "note"],
+    "A [field names](check.md#references) an object, key, file, port or listener that does not exist, or lacks a ReferenceGrant. It is an error if no run of a CronJob can start. It is a warning for a key that pods require, and for a port or listener, unless a NetworkPolicy also opens other ports. It is a warning too if a Gateway's or route's condition confirms it, or if there is a near miss: a typo, a prefix, or the same name in another namespace or kind. Also a warning for a `$(NAME)` in `env` that is defined further down, and for the Service of a webhook with `failurePolicy: Fail`.",
   ),
   UnmatchedSelector: finding(
     ["warning", "note"],
@@ -171,7 +175,7 @@ export const FINDINGS = {
   BrokenAutoscaler: finding(["warning"], "The conditions of a HorizontalPodAutoscaler say that it cannot work."),
   MisspeltSelector: finding(
     ["warning"],
-    "A Service selects no pod, but almost matches one, or one in another namespace.",
+    "A Service selects no pod, but almost matches one, or one in another namespace, or is named after a workload that declares its target port and has no Service.",
   ),
   NoPodDNSNames: finding(
     ["warning", "note"],
@@ -242,7 +246,10 @@ export const FINDINGS = {
     "A real container has failed or is not ready, and its namespace has placeholders or simulated programs.",
   ),
   UnmountedVolume: finding(["note"], "No container mounts a Secret, ConfigMap or projected volume."),
-  UnknownServiceAccount: finding(["note"], "A role is bound to a ServiceAccount that does not exist."),
+  UnknownServiceAccount: finding(
+    ["warning", "note"],
+    "A role is bound to a ServiceAccount that does not exist. It is a warning if there is a near miss that the binding does not name too.",
+  ),
 };
 
 export type FindingCode = keyof typeof FINDINGS;

@@ -9,8 +9,11 @@ export const IGNORE_WARNINGS = "mockube.dev/ignore-warnings";
 export const ignoredCodesOf = (object: ApiObject | undefined): string[] =>
   object?.metadata.annotations?.[IGNORE_WARNINGS]?.split(/[\s,]+/) ?? [];
 
-/** Nothing may need the port or the claim. A workload that does fail without it has an error of its own. */
-const SILENCEABLE_ERRORS: readonly FindingCode[] = ["UnknownTargetPort", "UnboundClaim"];
+/**
+ * Nothing may need the port or the claim, and what a CronJob lacks may arrive before its first run. A workload that does
+ * fail has an error of its own.
+ */
+const SILENCEABLE_ERRORS: readonly FindingCode[] = ["UnknownTargetPort", "UnboundClaim", "DanglingReference"];
 
 /** Other errors cannot be silenced: a check must not pass on a broken cluster. */
 export const isIgnored = (

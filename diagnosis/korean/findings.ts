@@ -52,6 +52,15 @@ export const KOREAN_FINDINGS: Readonly<Record<string, string>> = {
     "파드 {1}의 컨테이너 {0}은(는) 실제로 실행되지 않았습니다: opaque 모드입니다",
   "the database in pod {0} has missing or outdated rows, because mockube skipped statements of its init scripts: {1}":
     "mockube가 초기화 스크립트의 일부 구문을 건너뛰어 파드 {0}의 데이터베이스에 누락되었거나 갱신되지 않은 행이 있습니다: {1}",
+  "this test of Helm release {0} has failed in revision {1}":
+    "Helm 릴리스 {0}의 이 테스트가 리비전 {1}에서 실패했습니다",
+  "it has succeeded since, but Helm did not see that": "그 뒤에 성공했지만 Helm은 이를 확인하지 못했습니다",
+  "it does not exist any more, and its delete policy is hook-failed":
+    "더 이상 존재하지 않으며, 삭제 정책은 hook-failed입니다",
+  "it was deleted, or could not be created": "삭제되었거나 만들 수 없었습니다",
+  "it is still running": "아직 실행 중입니다",
+  "{0} selects the test's labels, so it adopts the pod, and may delete it":
+    "{0}이(가) 테스트의 레이블을 선택하므로 파드를 가져가며, 삭제할 수도 있습니다",
   "this Helm test passed without really running": "이 Helm 테스트는 실제로 실행되지 않고 통과했습니다",
   "the data directory {0} of container {1} is not on its claim":
     "컨테이너 {1}의 데이터 디렉터리 {0}이(가) 클레임에 있지 않습니다",

@@ -20,6 +20,8 @@ export interface ReleaseObject {
   readonly events?: string;
   /** The phase of a hook's run in this revision, such as `Running`. It is empty if Helm has not started the hook. */
   readonly hookPhase?: string | undefined;
+  /** Set for a test whose last run in this revision has failed. */
+  readonly failedTest?: { readonly isDeletedOnFailure: boolean; readonly labels: ApiObject["metadata"]["labels"] };
   /** Set for a hook that Helm deletes before it creates the hook again. */
   readonly isReplacedHook?: boolean;
   /** Whether the manifest tells an uninstall to leave the object alone. */
@@ -29,7 +31,7 @@ export interface ReleaseObject {
 interface ReleaseManifest {
   readonly apiVersion?: string;
   readonly kind?: string;
-  readonly metadata?: Pick<ApiObject["metadata"], "name" | "namespace" | "annotations">;
+  readonly metadata?: Pick<ApiObject["metadata"], "name" | "namespace" | "labels" | "annotations">;
   readonly items?: ReleaseManifest[];
 }
 
@@ -39,15 +41,17 @@ interface HelmRelease {
   readonly isUnreadable?: true;
 }
 
+interface StoredHook {
+  readonly manifest: string;
+  readonly events: readonly string[];
+  readonly last_run?: { readonly phase?: string; readonly started_at?: string };
+  readonly delete_policies?: readonly string[];
+}
+
 interface StoredRelease {
-  readonly info?: { readonly description?: string };
+  readonly info?: { readonly description?: string; readonly last_deployed?: string };
   readonly manifest?: string;
-  readonly hooks?: readonly {
-    readonly manifest: string;
-    readonly events: readonly string[];
-    readonly last_run?: { readonly phase?: string };
-    readonly delete_policies?: readonly string[];
-  }[];
+  readonly hooks?: readonly StoredHook[];
 }
 
 export const revisionOf = ({ metadata }: ApiObject): number => Number(metadata.labels?.version);
@@ -95,6 +99,17 @@ function identify(document: string): ReleaseObject[] {
   return isComplete ? objects : listObjects(parseManifest(document));
 }
 
+function readFailedTest(hook: StoredHook, deployedAt = ""): ReleaseObject["failedTest"] {
+  const { phase, started_at: startedAt = "" } = hook.last_run ?? {};
+  // A rollback copies the hooks of the earlier revision, with their results.
+  const isInherited = Date.parse(startedAt) < Date.parse(deployedAt);
+  if (!hook.events.includes("test") || phase !== "Failed" || isInherited) return undefined;
+  return {
+    isDeletedOnFailure: hook.delete_policies?.includes("hook-failed") ?? false,
+    labels: parseManifest(hook.manifest)?.metadata?.labels,
+  };
+}
+
 /** A release is JSON, compressed and in base64. A Secret adds its own layer of base64. */
 function decode(kind: string, { data }: ConfigObject): HelmRelease {
   try {
@@ -108,6 +123,7 @@ function decode(kind: string, { data }: ConfigObject): HelmRelease {
           ...object,
           events: hook.events.join(", "),
           hookPhase: hook.last_run?.phase,
+          failedTest: readFailedTest(hook, info?.last_deployed),
           isReplacedHook: !hook.delete_policies?.length || hook.delete_policies.includes("before-hook-creation"),
         })),
       ),

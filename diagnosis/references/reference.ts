@@ -18,6 +18,8 @@ export interface NameReference extends NamedObject {
   verify?(context: CheckContext, target: ApiObject): Dangling | undefined;
   /** Reported only if there is a near miss, and only as a note. */
   readonly isOptional?: boolean;
+  /** Set if no pod of the workload can start without it. */
+  readonly blocksStart?: boolean;
   /** What follows if the reference leads nowhere. */
   readonly effect?: Phrase;
   /** Default: `DanglingReference`. */

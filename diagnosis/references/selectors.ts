@@ -61,7 +61,8 @@ const RELEASE_KEY = /(^|\/)(instance|release|part-of|managed-by|chart|heritage|v
 /** Another value of one of these labels means another component. */
 const COMPONENT_KEY = /(^|[/._-])(app|name|component|tier|type)$/;
 /** Controllers and the programs themselves set such labels on running pods, for example after an election. */
-const RUNTIME_LABEL = /(role|pod-name|pod-index|job-name|hash)=|=(true|false|yes|master|primary|leader|active)$/i;
+export const RUNTIME_LABEL =
+  /(role|pod-name|pod-index|job-name|hash)=|=(true|false|yes|master|primary|leader|active)$/i;
 
 /** Finds an object of the same component that has all of the selector's labels but one. */
 function findOneLabelOff(context: SearchContext, scope: SelectionScope, selector: LabelSelector): Phrase | undefined {

@@ -82,7 +82,14 @@ function ofWorkload(subject: CheckSubject): Reference[] {
   if (phase === "Succeeded" || conditions?.some(({ type }) => type === "Complete")) return [];
   const spec = templateOf(subject)?.spec;
   if (!spec) return [];
-  return [...podReferences(subject), ...subPathReferences(spec)].map((reference) => ({
+  const mounts = containersWithFields(spec).flatMap(([{ volumeMounts = [] }]) => volumeMounts);
+  // A node ignores a missing pull Secret, and the Secret or ConfigMap of a volume that no container mounts.
+  const blocksStart = ({ field, isOptional }: NameReference): boolean =>
+    field.startsWith("volumes[")
+      ? !isOptional && mounts.some(({ name }) => field.startsWith(`volumes[${name}]`))
+      : !isOptional && !field.startsWith("imagePullSecrets");
+  const names = podReferences(subject).map((reference) => ({ ...reference, blocksStart: blocksStart(reference) }));
+  return [...names, ...subPathReferences(spec)].map((reference) => ({
     ...reference,
     field: podSpecField(subject.ref, reference.field),
   }));
@@ -123,16 +130,18 @@ function ofIngress({ object }: CheckSubject<Ingress>): Reference[] {
   ];
 }
 
+const BUILT_IN_RBAC = /^(system:|kubeadm:|extension-apiserver-)/;
+
 function ofBinding({ ref, object: { roleRef, subjects = [] } }: CheckSubject<RoleBinding>): Reference[] {
   const reportedAs = { code: "UnknownServiceAccount", severity: "note" } as const;
-  const isBuiltIn = /^(system:|kubeadm:|extension-apiserver-)/.test(roleRef.name);
+  const isBuiltIn = BUILT_IN_RBAC.test(roleRef.name);
   return [
     ...named(roleRef.kind, isBuiltIn ? undefined : roleRef.name, "roleRef.name"),
     ...subjects
       .flatMap(({ kind, name, namespace = ref.namespace }) =>
         kind === "ServiceAccount" ? named(kind, name, `subjects[${name}]`, { namespace, reportedAs }) : [],
       )
-      .filter(outsideKubeSystem),
+      .filter((account) => outsideKubeSystem(account) || !BUILT_IN_RBAC.test(ref.name)),
   ];
 }
 

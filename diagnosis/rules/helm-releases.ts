@@ -11,6 +11,7 @@ import { formatTimeSpan, type PhraseTranslator } from "../findings/sentence.js";
 import { conditionsOf, timeOf } from "../objects/fields.js";
 import { type HelmInstallation, listRecords, listRevisions, readRelease, revisionOf } from "../objects/helm-records.js";
 import { type CheckSubject, findWorkload, podsOf, subjectOf, WORKLOADS } from "../objects/workloads.js";
+import { checkHelmTests } from "./helm-tests.js";
 import { readinessOf } from "./readiness.js";
 
 const MAX_DESCRIPTION_LENGTH = 600;
@@ -126,11 +127,12 @@ function describeObstacles(context: CheckContext, release: HelmInstallation, tra
 
 export const checkHelmRelease: CheckRule<ConfigObject> = (context, record, translate) => {
   const { namespace = "", labels: { owner, name = "", status = "" } = {} } = record.object.metadata;
-  if (owner !== "helm" || !name || !/^(failed$|pending-)/.test(status)) return [];
+  if (owner !== "helm" || !name || !/^(deployed$|failed$|pending-)/.test(status)) return [];
   const revisions = listRecords(context.informers, record.ref.kind, namespace).filter(
     ({ metadata }) => metadata.labels?.name === name,
   );
   if (revisions.some((other) => revisionOf(other) > revisionOf(record.object))) return [];
+  if (status === "deployed") return checkHelmTests(context, record, name);
 
   const finding = (status === "failed" ? describeFailure : describePending)(context, record, name);
   const deployed = revisions.find(({ metadata }) => metadata.labels?.status === "deployed");

@@ -99,7 +99,7 @@ function findSkippedCommands(context: CheckContext, subject: CheckSubject): Skip
   return [...skipsByCommand.values()];
 }
 
-function isPassedHelmTest({ ref, object }: CheckSubject): boolean {
+export function isPassedHelmTest({ ref, object }: CheckSubject): boolean {
   if (!isHelmTest(object)) return false;
   return isKind(object, "Job", ref.kind)
     ? Boolean(object.status?.completionTime)

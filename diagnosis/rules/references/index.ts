@@ -1,14 +1,17 @@
 /** Reports the references in ../../references/table.ts that lead nowhere. */
-import type { Fix } from "../../../client/explanations/phrase.js";
+import { isKind } from "../../../api/kinds/conventions.js";
+import type { RoleBinding } from "../../../api/kinds/schema/api/rbac.v1.js";
+import { type Fix, say } from "../../../client/explanations/phrase.js";
 import type { CheckContext } from "../../context.js";
 import { causeIdOf } from "../../findings/cause-id.js";
-import type { Classification } from "../../findings/codes.js";
+import type { Classification, Severity } from "../../findings/codes.js";
 import type { RawFinding } from "../../findings/finding.js";
 import { fixPodReference, fixRoleReference } from "../../fixes/references.js";
-import { type CheckSubject, podSpecField, WORKLOADS } from "../../objects/workloads.js";
+import { type CheckSubject, podSpecField, templateOf, WORKLOADS } from "../../objects/workloads.js";
 import { CUSTOM_GROUPS } from "../../references/custom-kinds.js";
-import { locate, resolveName } from "../../references/names.js";
-import type { Dangling, Reference } from "../../references/reference.js";
+import { findMeant, locate, namespacesWith, resolveName } from "../../references/names.js";
+import { describeNamesake } from "../../references/namesakes.js";
+import type { Dangling, NameReference, Reference } from "../../references/reference.js";
 import { resolveSelector } from "../../references/selectors.js";
 import { resolveSubPath } from "../../references/sub-paths.js";
 import { referencesOf } from "../../references/table.js";
@@ -16,13 +19,51 @@ import { type DanglingFinding, withGatewayConditions } from "./gateway-condition
 import { resolveServedPort, resolveTargets } from "./ports.js";
 import { findLateVariables } from "./variables.js";
 
+/** A binding may list the accounts of several installations, of which only one is here. */
+function classifyAccount(
+  context: CheckContext,
+  { object: { subjects = [] } }: CheckSubject<RoleBinding>,
+  account: NameReference,
+  { miss }: Dangling,
+): Classification | undefined {
+  const meant = findMeant(context, account);
+  const isMeantBound = subjects.some(
+    ({ name, namespace }) => (name === account.name && namespace !== account.namespace) || name === meant?.name,
+  );
+  const isNear = miss === "near" && !isMeantBound;
+  // A real cluster has more accounts in kube-system, whose names resemble each other.
+  if (account.namespace === "kube-system" && !(isNear && namespacesWith(context, account).length > 0)) return undefined;
+  return { code: "UnknownServiceAccount", severity: isNear ? "warning" : "note" };
+}
+
+/** Other workloads get their error from a pod that cannot start, but a CronJob may have no pod for months. */
+function gradeName(
+  { skipHistory }: CheckContext,
+  subject: CheckSubject,
+  { kind, field, isOptional, blocksStart }: NameReference,
+  { miss, key, hasCreator }: Dangling,
+): Severity {
+  const { ref, object } = subject;
+  const mayBeWritten = kind === "Secret" && skipHistory.hasSecretCreator(ref.namespace ?? "");
+  if (isOptional || hasCreator || (mayBeWritten && !key)) return "note";
+  const isBlocked = blocksStart && !mayBeWritten;
+  if (!isBlocked || ref.kind !== "CronJob" || object.spec?.suspend)
+    return miss === "near" || (isBlocked && key) ? "warning" : "note";
+  // A claim is often made by hand, and an init container with an account may write what a later container reads.
+  const { initContainers, serviceAccountName } = templateOf(subject)?.spec ?? {};
+  const followsWriter = initContainers?.length && serviceAccountName && field.includes(".containers[");
+  return kind.endsWith("Claim") || followsWriter ? "warning" : "error";
+}
+
 /** A target may be installed separately, so only a near miss makes its absence a warning. */
 function classify(
   context: CheckContext,
-  { ref }: CheckSubject,
+  subject: CheckSubject,
   reference: Reference,
-  { miss, key }: Dangling,
+  dangling: Dangling,
 ): Classification | undefined {
+  const { ref } = subject;
+  const { miss } = dangling;
   const severity = miss === "near" ? "warning" : "note";
   if ("targetPort" in reference) return { code: "ClosedTargetPort", severity: "warning" };
   if ("subPath" in reference || ("targetKind" in reference && reference.port))
@@ -31,10 +72,12 @@ function classify(
     return ref.kind === "Service" && severity === "warning"
       ? { code: "MisspeltSelector", severity }
       : { code: "UnmatchedSelector", severity };
-  const { kind, isOptional, reportedAs } = reference;
-  if (isOptional && miss !== "near") return undefined;
-  const mayBeCreated = kind === "Secret" && !key && context.skipHistory.hasSecretCreator(ref.namespace ?? "");
-  return reportedAs ?? { code: "DanglingReference", severity: isOptional || mayBeCreated ? "note" : severity };
+  if (reference.reportedAs?.code === "UnknownServiceAccount")
+    return classifyAccount(context, subject as CheckSubject<RoleBinding>, reference, dangling);
+  if (reference.isOptional && miss !== "near") return undefined;
+  return (
+    reference.reportedAs ?? { code: "DanglingReference", severity: gradeName(context, subject, reference, dangling) }
+  );
 }
 
 function resolve(context: CheckContext, subject: CheckSubject, reference: Reference): Dangling | undefined {
@@ -43,7 +86,11 @@ function resolve(context: CheckContext, subject: CheckSubject, reference: Refere
   if ("subPath" in reference) return resolveSubPath(context, namespace, reference);
   if ("targetPort" in reference) return resolveServedPort(context, reference);
   if ("targetKind" in reference) return resolveTargets(context, reference);
-  return resolveSelector(context, namespace, reference);
+  const dangling = resolveSelector(context, namespace, reference);
+  const { ref, object } = subject;
+  const namesake =
+    dangling && dangling.miss !== "near" && isKind(object, "Service", ref.kind) && describeNamesake(context, object);
+  return namesake ? { ...dangling, facts: [namesake], miss: "near" } : dangling;
 }
 
 function fixFor(
@@ -62,6 +109,8 @@ function fixFor(
 }
 
 const MAX_FINDINGS = 10;
+const rank = (finding: Classification | undefined): number =>
+  ["error", "warning", "note", undefined].indexOf(finding?.severity);
 
 function findDanglingReferences(context: CheckContext, subject: CheckSubject): DanglingFinding[] {
   const { ref } = subject;
@@ -71,11 +120,14 @@ function findDanglingReferences(context: CheckContext, subject: CheckSubject): D
     const classification = dangling && classify(context, subject, reference, dangling);
     if (!classification) continue;
     const { message } = dangling;
-    const facts = "effect" in reference && reference.effect ? [...dangling.facts, reference.effect] : dangling.facts;
+    const effect =
+      classification.severity === "error" ? say`none of its runs can start` : "effect" in reference && reference.effect;
+    const facts = effect ? [...dangling.facts, effect] : dangling.facts;
     const danglingId = causeIdOf([message]);
     // A Service without endpoints has a reason that says the same.
     const repeatsReasons = ref.kind === "Service" && classification.code === "UnmatchedSelector";
-    if (!findings.has(danglingId))
+    // A pod may name one object both where it is optional and where it is required.
+    if (rank(classification) < rank(findings.get(danglingId)))
       findings.set(danglingId, {
         ...classification,
         object: ref,
@@ -88,7 +140,6 @@ function findDanglingReferences(context: CheckContext, subject: CheckSubject): D
         repeatsReasons,
       });
   }
-  const rank = ({ severity }: RawFinding): number => Number(severity === "note");
   return [...findings.values()].sort((a, b) => rank(a) - rank(b)).slice(0, MAX_FINDINGS);
 }
 

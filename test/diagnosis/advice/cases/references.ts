@@ -1,5 +1,5 @@
-import { claim, deployment, script } from "../../support.js";
-import { apply, type Failure, run, says } from "../follow.js";
+import { claim, deployment, jobSpec, manifest, script, secretVariable } from "../../support.js";
+import { apply, type Failure, IN_NAMESPACE, run, says, shell } from "../follow.js";
 
 const DEPLOYMENT = "deployment/shop";
 
@@ -15,6 +15,28 @@ const postgres = (mount: object) =>
   );
 
 export const REFERENCES: Failure[] = [
+  {
+    name: "a CronJob that reads a key which its Secret lacks",
+    breakWith: [
+      apply(
+        manifest("v1", "Secret", "mail", { stringData: { host: "smtp.example.com" } }),
+        manifest("batch/v1", "CronJob", "digest", {
+          spec: {
+            schedule: "0 0 29 2 *",
+            jobTemplate: { spec: jobSpec({ ...script("true"), ...secretVariable("mail", "sender") }) },
+          },
+        }),
+      ),
+    ],
+    object: "cronjob/digest",
+    code: "DanglingReference",
+    cause: /Secret mail has no key sender/,
+    workload: "job/trial",
+    follow: [
+      run("kubectl patch", "shop"),
+      shell(`kubectl create job trial --from=cronjob/digest -n ${IN_NAMESPACE.namespace}`),
+    ],
+  },
   {
     name: "a missing ConfigMap that is mounted with subPath",
     breakWith: [
