@@ -6,3 +6,13 @@ export function unlessThrows<T>(compute: () => T): T | undefined {
     return undefined;
   }
 }
+
+/** Runs an operation, and returns false if it throws. */
+export function succeeds(operation: () => unknown): boolean {
+  try {
+    operation();
+    return true;
+  } catch {
+    return false;
+  }
+}

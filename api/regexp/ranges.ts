@@ -3,6 +3,8 @@
  * low, high, …]`. Source: Go's regexp/syntax/parse.go, perl_groups.go, unicode.
  */
 
+import { unlessThrows } from "../machinery/unless-throws.js";
+
 export type RuneRanges = readonly number[];
 
 export const MAX_RUNE = 0x10ffff;
@@ -173,12 +175,8 @@ const SELECTORS_BLOCK_START = 0xe0000;
  * over blocks of consecutive code points. Returns undefined if JavaScript does not know the Unicode property.
  */
 function scanProperty(source: string, scansAllPlanes = false): RuneRanges | undefined {
-  let pattern: RegExp;
-  try {
-    pattern = new RegExp(source, "gu");
-  } catch {
-    return undefined;
-  }
+  const pattern = unlessThrows(() => new RegExp(source, "gu"));
+  if (!pattern) return undefined;
 
   const result: number[] = [];
   for (let first = 0; first < MAX_RUNE; first += BLOCK_SIZE) {

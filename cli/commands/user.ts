@@ -6,6 +6,7 @@ import { kubectlFiles } from "../../client/kubeconfig/locations.js";
 import { objectPath } from "../../client/paths.js";
 import { type ClusterApi, connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import type { UserCredential } from "../../cluster/identity/users.js";
+import { ignoreMissing } from "../../host/files/missing.js";
 import { UserError } from "../../host/user-error.js";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import { suggestCommand } from "../advice/suggest-command.js";
@@ -101,10 +102,7 @@ async function bindRole(api: ClusterApi, name: string, role: string, namespace: 
 /** Refuses to replace a file that is not a kubeconfig of the same user. */
 async function assertReplaceable(file: string, name: string): Promise<void> {
   const { contextName } = await import("../../client/kubeconfig/render.js");
-  const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") return "";
-    throw error;
-  });
+  const text = (await readFile(file, "utf8").catch(ignoreMissing)) ?? "";
   const belongsToUser = text.includes(`\ncurrent-context: ${JSON.stringify(contextName(name, "mockube"))}\n`);
   if (text.trim() !== "" && !belongsToUser)
     throw new UserError(`${file} already exists with different content: choose another file with --output, or --merge`);

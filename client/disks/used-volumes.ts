@@ -10,6 +10,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { removeFileSync } from "../../host/files/remove-tree.js";
 import { replaceFileSync } from "../../host/files/replace-file.js";
 import { removeFilesCommand } from "../explanations/commands.js";
@@ -94,11 +95,8 @@ export function markIfFilled(root: string, name: string): void {
 }
 
 function removeRecord(file: string): void {
-  try {
-    removeFileSync(file);
-  } catch {
-    // The volume only stays protected.
-  }
+  // If this fails, the volume only stays protected.
+  unlessThrows(() => removeFileSync(file));
 }
 
 export function forgetVolumeUse(root: string, name: string): void {

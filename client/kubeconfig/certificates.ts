@@ -1,13 +1,10 @@
 import { X509Certificate } from "node:crypto";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 
 /** Parses the value of a field such as `client-certificate-data`. Returns undefined unless it is one certificate. */
 export function parseCertificateData(data: unknown): X509Certificate | undefined {
   const pem = Buffer.from(String(data), "base64").toString();
-  try {
-    return pem.split("-----BEGIN ").length === 2 ? new X509Certificate(pem) : undefined;
-  } catch {
-    return undefined;
-  }
+  return unlessThrows(() => (pem.split("-----BEGIN ").length === 2 ? new X509Certificate(pem) : undefined));
 }
 
 /** Whether a certificate has expired or is not yet valid, by the machine's clock. */

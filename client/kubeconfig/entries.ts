@@ -4,6 +4,7 @@
  */
 import { X509Certificate } from "node:crypto";
 import path from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { isKindContextName, kindContextName } from "../../host/named-clusters.js";
 import { UserError } from "../../host/user-error.js";
 import {
@@ -148,9 +149,5 @@ function isNameAvailable(config: KubeconfigEntries, name: string, isGone: IsClus
 /** Whether mockube made the cluster's certificate authority. */
 export function hasOurCA(cluster: KubeconfigItem | undefined): boolean {
   const data = itemFields(cluster, "cluster")["certificate-authority-data"];
-  try {
-    return new X509Certificate(Buffer.from(String(data), "base64")).subject === "CN=mockube-ca";
-  } catch {
-    return false;
-  }
+  return unlessThrows(() => new X509Certificate(Buffer.from(String(data), "base64")))?.subject === "CN=mockube-ca";
 }

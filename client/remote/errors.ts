@@ -2,6 +2,8 @@
  * Converts failed responses to errors, as client-go does. Sources: client-go rest/request.go transformResponse,
  * errors.NewGenericServerResponse.
  */
+
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { ApiError, qualifiedResource, type Status } from "../../server/errors.js";
 import { responseErrorText } from "../../server/webhooks/status.js";
 import type { ResourceRef } from "../client.js";
@@ -75,10 +77,6 @@ export function errorFromResponse(
 }
 
 function parseStatus(text: string): Status | undefined {
-  try {
-    const value = JSON.parse(text) as Partial<Status> | null;
-    return value?.kind === "Status" && value.status === "Failure" ? ({ metadata: {}, ...value } as Status) : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = unlessThrows(() => JSON.parse(text) as Partial<Status> | null);
+  return value?.kind === "Status" && value.status === "Failure" ? ({ metadata: {}, ...value } as Status) : undefined;
 }

@@ -2,6 +2,7 @@
 
 import path from "node:path";
 import { BoundedMap } from "../../api/machinery/bounded-map.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { STORAGE_CLASSES } from "../../client/api.js";
 import { UNKNOWN_KUBECONFIG } from "../../client/explanations/commands.js";
 import { createJournal } from "../../client/explanations/journal.js";
@@ -65,12 +66,8 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
     caller: "javascript",
     kubeconfig() {
       if (launcherSettings(config.options).hasOwnTerminals) return "";
-      try {
-        return getKubeconfigFile();
-      } catch {
-        // A full disk must not cost the report.
-        return UNKNOWN_KUBECONFIG;
-      }
+      // A full disk must not cost the report.
+      return unlessThrows(() => getKubeconfigFile()) ?? UNKNOWN_KUBECONFIG;
     },
     gateways: parts.gateways,
     clusterDomain: config.clusterDomain,

@@ -5,6 +5,7 @@
  */
 
 import { parseExactly } from "../../api/machinery/json.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { badRequest } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
 import type { ClusterMethods } from "../methods/index.js";
@@ -17,12 +18,7 @@ const PATCH_TYPES = ["strategic", "merge", "json"] as const;
 
 function parsePatchBody(body: Buffer): object {
   const expected = "the patch must be a JSON object, or an array of JSON Patch operations";
-  let patch: unknown;
-  try {
-    patch = parseExactly(body.toString());
-  } catch {
-    throw badRequest(expected);
-  }
+  const patch = unlessThrows(() => parseExactly(body.toString()));
   if (typeof patch !== "object" || patch === null) throw badRequest(expected);
   return patch;
 }

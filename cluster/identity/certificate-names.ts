@@ -1,5 +1,6 @@
 import { isIP, isIPv4 } from "node:net";
 import os from "node:os";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 
 /** The names and addresses in a server's certificate. */
 export interface ServerNames {
@@ -81,11 +82,7 @@ function localHostNames(): string[] {
     list.filter(({ internal }) => !internal).map(({ address }) => address),
   );
   return [os.hostname(), ...addresses.filter((address) => !address.startsWith("fe80:"))].flatMap((entry) => {
-    try {
-      return [normalizeHost(entry)];
-    } catch {
-      // the machine's name may not be a valid host name
-      return [];
-    }
+    // The machine's name may not be a valid host name.
+    return unlessThrows(() => [normalizeHost(entry)]) ?? [];
   });
 }

@@ -3,6 +3,7 @@ import { chmod, mkdir, readFile, rm, rmdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { decodeText } from "../../api/kinds/text.js";
 import { byEntryKey } from "../../api/machinery/compare.js";
+import { ignoreMissing } from "../../host/files/missing.js";
 import { replaceFileSync } from "../../host/files/replace-file.js";
 
 /** The file that lists the exported files with their hashes. A later export removes only these, and finds edits by them. */
@@ -175,11 +176,8 @@ const contentHash = (text: string): string =>
 const isEdited = (content: Buffer, hashes: readonly string[] = []): boolean =>
   !hashes.includes(contentHash(decodeText(content)));
 
-const ignoreMissingFile = (error: NodeJS.ErrnoException): undefined => {
-  if (error.code !== "ENOENT") throw error;
-};
 const readIfExists = (folder: string, relativePath: string): Promise<Buffer | undefined> =>
-  readFile(path.join(folder, relativePath)).catch(ignoreMissingFile);
+  readFile(path.join(folder, relativePath)).catch(ignoreMissing);
 
 const readIndexText = async (folder: string): Promise<string> =>
   decodeText((await readIfExists(folder, EXPORT_INDEX_FILE)) ?? Buffer.alloc(0));

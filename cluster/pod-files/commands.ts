@@ -3,7 +3,8 @@ import { spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import type { Logger } from "../../client/component/types.js";
-import { listTrees, signalIfAlive } from "../../runtimes/common/process-tree.js";
+import { signalIfAlive } from "../../host/processes/kill-group.js";
+import { listTrees } from "../../runtimes/common/process-tree.js";
 
 /** A copy pauses real processes, so it fails after this long without progress, and lets them continue. */
 const STALL_SECONDS = 30;

@@ -16,6 +16,7 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { succeeds } from "../../api/machinery/unless-throws.js";
 import type { Logger } from "../../client/component/types.js";
 import { copyTree } from "../../host/files/copy-tree.js";
 import { assertDiskRoom, hasDiskRoom, noSpaceError } from "../../host/files/disk-headroom.js";
@@ -62,15 +63,6 @@ async function markTime(folder: string): Promise<bigint> {
   const { ctimeNs } = statSync(folder, { bigint: true });
   await delay(ctimeNs % 1_000_000_000n === 0n ? TICK_MS.coarse : TICK_MS.fine);
   return ctimeNs;
-}
-
-function succeeds(operation: () => void): boolean {
-  try {
-    operation();
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 const pathOf = (root: string, entry: string): Buffer =>

@@ -1,4 +1,6 @@
 /** Finds the names of `realImages` that match no container. With a wrong name, a test passes although nothing real ran. */
+
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
@@ -10,12 +12,8 @@ import { matchesImage } from "../../runtimes/common/image-names.js";
 const MAX_SEEN_IMAGES = 1000;
 
 function listPods(informers: Informers): readonly Pod[] {
-  try {
-    return informers.informer<Pod>(PODS).list();
-  } catch {
-    // A cluster that has lost its store must still stop.
-    return [];
-  }
+  // A cluster that has lost its store must still stop.
+  return unlessThrows(() => informers.informer<Pod>(PODS).list()) ?? [];
 }
 
 /** A cluster shares it with its forks, in which tests create their pods. */

@@ -67,13 +67,9 @@ export const isClusterFile = (name: string): boolean =>
 export function prepareStateCleanup(folder: string): () => void {
   const entriesBeforeStart = tryReadDir(folder);
   return () => {
-    let release: () => void;
-    try {
-      release = lockStore(path.join(folder, "store.db"));
-    } catch {
-      // Another cluster has started in the folder and holds the lock, so leave its files alone.
-      return;
-    }
+    const release = unlessThrows(() => lockStore(path.join(folder, "store.db")));
+    // If another cluster has started in the folder and holds the lock, leave its files alone.
+    if (!release) return;
     try {
       for (const name of STATE_ENTRIES.filter((entry) => !entriesBeforeStart?.includes(entry)))
         removeTreeSync(path.join(folder, name));
@@ -84,11 +80,8 @@ export function prepareStateCleanup(folder: string): () => void {
 
     // Remove the folder itself only if it did not exist before the start.
     if (entriesBeforeStart) return;
-    try {
-      rmdirSync(folder);
-    } catch {
-      // The folder is not empty, because another process has put a file there.
-    }
+    // This fails if another process has put a file there.
+    unlessThrows(() => rmdirSync(folder));
   };
 }
 

@@ -1,5 +1,6 @@
 import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
+import { ignoreMissing } from "../../host/files/missing.js";
 import { writeFileAtomic } from "./atomic-write.js";
 
 /** Stores the time of a manually advanced clock, so that the cluster's time does not go backwards after a restart. */
@@ -14,10 +15,7 @@ export interface ClockFile {
 export function clockFile(folder: string): ClockFile {
   const file = path.join(folder, "clock");
   const read = async (): Promise<number | undefined> => {
-    const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
-      if (error.code === "ENOENT") return undefined;
-      throw error;
-    });
+    const text = await readFile(file, "utf8").catch(ignoreMissing);
     if (text === undefined) return undefined;
     const now = Date.parse(text.trim());
     if (Number.isNaN(now))

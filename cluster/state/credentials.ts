@@ -1,6 +1,7 @@
 import { randomBytes, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
+import { ignoreMissing } from "../../host/files/missing.js";
 import {
   type Certificates,
   generateCertificates,
@@ -97,10 +98,7 @@ interface CredentialsFile {
 }
 
 async function readCredentialsFile(file: string): Promise<CredentialsFile | undefined> {
-  const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") return "";
-    throw error;
-  });
+  const text = (await readFile(file, "utf8").catch(ignoreMissing)) ?? "";
   // A power failure can leave the file empty or filled with zeros. Treat such a file as missing.
   if (/^[\s\0]*$/.test(text)) return undefined;
 

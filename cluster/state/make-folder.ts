@@ -1,5 +1,6 @@
 import { mkdir, rmdir, stat } from "node:fs/promises";
 import path from "node:path";
+import { ignoreMissing } from "../../host/files/missing.js";
 import { UserError } from "../../host/user-error.js";
 
 /**
@@ -8,10 +9,7 @@ import { UserError } from "../../host/user-error.js";
  * or the system error for a path that is not a folder or not writable.
  */
 export async function makeFolder(folder: string): Promise<readonly string[]> {
-  const stats = await stat(folder).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") return undefined;
-    throw error;
-  });
+  const stats = await stat(folder).catch(ignoreMissing);
   if (stats?.isDirectory()) return [];
   if (stats) throw new UserError(`${folder} is not a folder`);
 

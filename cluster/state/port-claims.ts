@@ -55,10 +55,8 @@ export class PortClaims {
 
   private save(): void {
     const folder = this.findFolder();
-    try {
-      if (folder) replaceFileSync(path.join(folder, PORT_CLAIMS_FILE), JSON.stringify([...this.claims]));
-    } catch {
-      // Services must work on a full disk, and the next start lists the ports that it takes.
-    }
+    // Services must work on a full disk, and the next start lists the ports that it takes.
+    if (folder)
+      unlessThrows(() => replaceFileSync(path.join(folder, PORT_CLAIMS_FILE), JSON.stringify([...this.claims])));
   }
 }

@@ -5,6 +5,7 @@
  */
 import { readFileSync, unlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { isProcessRunning } from "../../host/local-machine.js";
 
 export const PROCESS_FILE = "process.json";
@@ -19,19 +20,15 @@ export interface ProcessRecord {
 
 /** Records this process's ID and URL. Call this only while this process holds the lock on the store. */
 export function writeProcessFile(folder: string, url?: string, identity?: string): void {
-  try {
-    writeFileSync(path.join(folder, PROCESS_FILE), `${JSON.stringify({ pid: process.pid, url, identity })}\n`);
-  } catch {
-    // Ignore the error. A cluster must be able to start even if the disk is full, so that the user can delete objects.
-  }
+  // Ignore errors. A cluster must be able to start even if the disk is full, so that the user can delete objects.
+  unlessThrows(() =>
+    writeFileSync(path.join(folder, PROCESS_FILE), `${JSON.stringify({ pid: process.pid, url, identity })}\n`),
+  );
 }
 
 export function removeProcessFile(folder: string): void {
-  try {
-    unlinkSync(path.join(folder, PROCESS_FILE));
-  } catch {
-    // Ignore the error. A stale file does no harm, and throwing would keep the shutdown from closing the store.
-  }
+  // Ignore errors. A stale file does no harm, and throwing would keep the shutdown from closing the store.
+  unlessThrows(() => unlinkSync(path.join(folder, PROCESS_FILE)));
 }
 
 /** Reads the process record, or returns undefined if there is no file. An incomplete file yields an empty record. */

@@ -18,6 +18,7 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, unlinkSync } from "node:fs";
 import path from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import type { ActivityTracker } from "../../client/component/types.js";
 import { type CopyTree, copyTreeInSteps } from "../../host/files/copy-tree.js";
 import { removeTree, removeTreeSync } from "../../host/files/remove-tree.js";
@@ -124,11 +125,7 @@ function flushMoves({ folder, store }: FilesAndStore, id: string): void {
 /** Returns undefined if a power failure has damaged the list. */
 function readAddedList(file: string): PodDataEntry[] | undefined {
   const text = readFileSync(file, "utf8");
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return unlessThrows(() => JSON.parse(text));
 }
 
 /** Returns the path for a restore's precopy. After a crash, it is removed like a staging folder that has changed nothing. */

@@ -5,6 +5,7 @@ import { parseDuration } from "../../api/kinds/time.js";
 import { validateAnnotations, validateLabels } from "../../api/kinds/validation/metadata.js";
 import { tryParseAddress } from "../../api/machinery/addresses.js";
 import { isDNS1123Subdomain } from "../../api/machinery/names.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { CURVES, type KeyParameters } from "./keys.js";
 import {
   ANNOTATION_PREFIX,
@@ -40,11 +41,7 @@ export const issuerRefOf = ({ issuerRef }: CertificateSpec = {}) => ({
 
 /** Returns NaN for a malformed duration. */
 function toMilliseconds(duration: string): number {
-  try {
-    return parseDuration(duration);
-  } catch {
-    return Number.NaN;
-  }
+  return unlessThrows(() => parseDuration(duration)) ?? Number.NaN;
 }
 
 /** How long before its end a certificate with this lifetime is renewed. */

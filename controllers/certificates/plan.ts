@@ -6,6 +6,7 @@ import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
 } from "../../api/kinds/schema/api/certificates.v1.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 
 const KUBELET_CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client-kubelet";
 const KUBELET_SERVING_SIGNER = "kubernetes.io/kubelet-serving";
@@ -113,9 +114,5 @@ export function isDueForDeletion(request: CertificateSigningRequest, now: number
 
 function isExpired(certificate: string, now: number): boolean {
   const [first] = pemBlocks(certificate);
-  try {
-    return first !== undefined && Date.parse(new X509Certificate(first.bytes).validTo) < now;
-  } catch {
-    return false;
-  }
+  return unlessThrows(() => first !== undefined && Date.parse(new X509Certificate(first.bytes).validTo) < now) ?? false;
 }

@@ -9,6 +9,7 @@ import {
 } from "../../api/kinds/gateway-api.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Secret, Service } from "../../api/kinds/schema/api/core.v1.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { keyOf, NAMESPACES, SECRETS, SERVICES } from "../../client/api.js";
 import type { Informer, Informers } from "../../client/client.js";
 import type { ServedResource, ServedResources } from "../runtime/served-resources.js";
@@ -18,13 +19,8 @@ import type { GatewayLookup } from "./types.js";
 /** A CRD without the project's schema admits objects of any shape, and an index function must not throw. */
 const tolerant =
   <T>(keysOf: (object: T) => readonly string[] | undefined) =>
-  (object: ApiObject): string[] => {
-    try {
-      return [...new Set(keysOf(object as T))];
-    } catch {
-      return [];
-    }
-  };
+  (object: ApiObject): string[] =>
+    unlessThrows(() => [...new Set(keysOf(object as T))]) ?? [];
 
 export const parentKeysOf = tolerant<GatewayRoute>((route) => {
   // One malformed route must not fail the plan of its Gateway.

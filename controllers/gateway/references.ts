@@ -3,6 +3,7 @@ import { createSecureContext, type SecureContext } from "node:tls";
 import { type Gateway, type GatewayRoute, permitsReference, type TargetRef } from "../../api/kinds/gateway-api.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Secret } from "../../api/kinds/schema/api/core.v1.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { refOf } from "../../client/explanations/journal.js";
 import type { GatewayLookup, GatewayProblem } from "./types.js";
 
@@ -54,11 +55,7 @@ export function checkBackendRef(
 
 function parseKeyPair({ data = {} }: Secret): SecureContext | undefined {
   const [cert, key] = ["tls.crt", "tls.key"].map((field) => Buffer.from(data[field] ?? "", "base64"));
-  try {
-    return cert.length > 0 && key.length > 0 ? createSecureContext({ cert, key }) : undefined;
-  } catch {
-    return undefined;
-  }
+  return unlessThrows(() => (cert.length > 0 && key.length > 0 ? createSecureContext({ cert, key }) : undefined));
 }
 
 /** Parsing takes milliseconds, and the proxy asks for every request. */

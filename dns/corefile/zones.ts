@@ -1,5 +1,6 @@
 import { type DnsAddress, parseAddress } from "../../api/dns-wire/address.js";
 import { withoutTrailingDot } from "../../api/dns-wire/records.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 
 /** A parsed zone argument. A CIDR can expand to several zones. */
 interface ZoneAddress {
@@ -104,13 +105,7 @@ export function splitTransport(text: string): { readonly transport: string; read
  */
 export function resolvePluginZones(args: readonly string[], zones: readonly string[]): readonly string[] {
   if (args.length === 0) return zones;
-  return args.flatMap((arg) => {
-    try {
-      return parseZones(arg);
-    } catch {
-      return [];
-    }
-  });
+  return args.flatMap((arg) => unlessThrows(() => parseZones(arg)) ?? []);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The folders in which containers save the changes of exec and attach (simulation/files/saved). */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { removeTreeSync } from "../../host/files/remove-tree.js";
 import type { ContainerAttempt } from "../pod/program-state.js";
 import type { Folders } from "./index.js";
@@ -19,11 +20,8 @@ export class ChangeFolders {
 
   /** Removes the changes of a container's earlier runs. */
   clear(uid: string, container: string): void {
-    try {
-      removeTreeSync(this.parentOf(uid, container));
-    } catch {
-      // The new run has a folder of its own.
-    }
+    // A failure does no harm, because the new run has a folder of its own.
+    unlessThrows(() => removeTreeSync(this.parentOf(uid, container)));
   }
 
   private parentOf(uid: string, container: string): string {

@@ -1,6 +1,7 @@
 /** Deleting a Node object does not touch its machine, so a node that registers again finds its persistent volumes. */
 import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import type { PersistentVolume } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import { hasUserPath } from "../../client/disks/disk-identity.js";
@@ -18,10 +19,6 @@ export function releaseNodeDisk(folders: Folders, node: string, volumes: Informe
   if (!hasDisk) return;
   // Without its Node, only this file shows that the folder belongs to the cluster (cluster/state/entries.ts).
   const marker = join(dirname(disk), `.${node}.kept`);
-  try {
-    if (isKept) writeFileSync(marker, "");
-    else removeFileSync(marker);
-  } catch {
-    // On a full disk, the folder stays as if it were the user's.
-  }
+  // On a full disk, the folder stays as if it were the user's.
+  unlessThrows(() => (isKept ? writeFileSync(marker, "") : removeFileSync(marker)));
 }

@@ -186,11 +186,8 @@ const parseStreamName = (stream: string | undefined): OutputName | undefined => 
  * put at the same path.
  */
 function remove(folder: string): void {
-  try {
-    removeTreeSync(folder);
-  } catch {
-    // A failure to remove a log must not block the pod.
-  }
+  // A failure to remove a log must not block the pod.
+  unlessThrows(() => removeTreeSync(folder));
 }
 
 /** Returns undefined if the folder does not exist or cannot be read. */

@@ -13,6 +13,7 @@ import {
   writevSync,
 } from "node:fs";
 import path from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { assertDiskRoom } from "../../host/files/disk-headroom.js";
 import { removeFileSync } from "../../host/files/remove-tree.js";
 
@@ -24,13 +25,8 @@ const KEPT_SEGMENTS = 2;
 const KEPT_FOR_READERS = 12;
 
 export const listSegments = (folder: string): number[] => {
-  try {
-    return readdirSync(folder)
-      .map((name) => Number.parseInt(name, 10))
-      .sort((a, b) => a - b);
-  } catch {
-    return [];
-  }
+  const names = unlessThrows(() => readdirSync(folder)) ?? [];
+  return names.map((name) => Number.parseInt(name, 10)).sort((a, b) => a - b);
 };
 export const segmentPath = (folder: string, segment: number): string => path.join(folder, `${segment}.log`);
 

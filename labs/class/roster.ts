@@ -6,6 +6,7 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { parseJsonRecord } from "../../host/files/json-record.js";
+import { ignoreMissing } from "../../host/files/missing.js";
 import { UserError } from "../../host/user-error.js";
 import type { Withholding } from "../../ui/protocol/class.js";
 import type { KnownLearner } from "./names.js";
@@ -42,10 +43,7 @@ const fileOf = (folder: string): string => path.join(folder, "class.json");
 /** Reads the saved roster. Returns undefined for a new class. */
 export async function readRoster(folder: string): Promise<Roster | undefined> {
   const file = fileOf(folder);
-  const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") return undefined;
-    throw error;
-  });
+  const text = await readFile(file, "utf8").catch(ignoreMissing);
   if (text === undefined) return undefined;
   const roster = parseJsonRecord<Roster>(text) ?? {};
   const { token, lab, names, ports, round = 0 } = roster;

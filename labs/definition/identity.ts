@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { realpathSync } from "node:fs";
 import path from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { isBuiltIn, type Lab, labReference, textsInLanguage } from "./format.js";
 
 export interface LabIdentity {
@@ -22,14 +23,9 @@ export function identityOf(lab: Lab): LabIdentity {
 
 /** Whether the lab is where the saved one was. It then counts as the same, however it was edited. */
 export function isAtSamePlace({ reference }: LabIdentity, lab: Lab): boolean {
-  try {
-    return (
-      reference === labReference(lab) ||
-      (path.isAbsolute(reference) && realpathSync(reference) === realpathSync(lab.folder))
-    );
-  } catch {
-    return false;
-  }
+  const isSameFolder = (): boolean =>
+    path.isAbsolute(reference) && realpathSync(reference) === realpathSync(lab.folder);
+  return unlessThrows(() => reference === labReference(lab) || isSameFolder()) ?? false;
 }
 
 /** Whether a lab in another folder has the saved lab's name, and the checks of most of its steps. */

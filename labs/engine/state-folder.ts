@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { mockubeHome } from "../../host/named-clusters.js";
 import { findByReference, isBuiltIn, type Lab, LESSONS } from "../definition/format.js";
@@ -22,12 +23,10 @@ const allFolders = (): string[] =>
     : [];
 
 function ownerOf(folder: string): LabIdentity | undefined {
-  try {
-    const owner = JSON.parse(readFileSync(path.join(folder, OWNER_FILE), "utf8")) as LabIdentity;
-    return typeof owner.reference === "string" ? owner : undefined;
-  } catch {
-    return undefined;
-  }
+  const owner: LabIdentity | undefined = unlessThrows(() =>
+    JSON.parse(readFileSync(path.join(folder, OWNER_FILE), "utf8")),
+  );
+  return typeof owner?.reference === "string" ? owner : undefined;
 }
 
 export async function saveOwner(folder: string, owner: LabIdentity): Promise<void> {

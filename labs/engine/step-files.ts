@@ -3,6 +3,7 @@
  * copy the learner's versions and restore the step's. So merely reading a solution changes none of the learner's work.
  */
 import path, { posix } from "node:path";
+import { succeeds, unlessThrows } from "../../api/machinery/unless-throws.js";
 import { MAX_FILE_BYTES } from "../../ui/protocol/editor.js";
 import { quoteForSh } from "../commands/run.js";
 import { type LabFolder, listFiles, readFile, saveFile } from "../editor/folder.js";
@@ -26,23 +27,13 @@ const uses = (commands: string, name: string): boolean =>
 
 /** Returns undefined for anything that the editor would refuse, such as a link or a binary file. */
 function readText(folder: LabFolder, name: string): string | undefined {
-  try {
-    const { text, version } = readFile(folder, name);
-    return version ? text : undefined;
-  } catch {
-    return undefined;
-  }
+  const file = unlessThrows(() => readFile(folder, name));
+  return file?.version ? file.text : undefined;
 }
 
 /** Returns false if it fails. A full disk must not keep a learner from a step or its solution. */
-function writeText(folder: LabFolder, name: string, text: string): boolean {
-  try {
-    saveFile(folder, name, Buffer.from(text), readFile(folder, name).version);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const writeText = (folder: LabFolder, name: string, text: string): boolean =>
+  succeeds(() => saveFile(folder, name, Buffer.from(text), readFile(folder, name).version));
 
 /** Reads the files that a solution uses, as far as they fit into the record. */
 function readUsedFiles(folder: LabFolder, solution: string): FileTexts {

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { constants, getPriority, setPriority } from "node:os";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { toShellExitCode } from "../../host/processes/exit-code.js";
+import { signalIfAlive } from "../../host/processes/kill-group.js";
 import type { SandboxedProcess } from "./types.js";
 
 const { priority } = constants;
@@ -22,13 +23,7 @@ export const childrenOf = (pid: number): readonly number[] =>
 
 /** Signals each process. A negative PID stands for a process group. */
 export function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
-  for (const pid of pids) {
-    try {
-      process.kill(pid, signal);
-    } catch {
-      // the process has already exited
-    }
-  }
+  for (const pid of pids) signalIfAlive(pid, signal);
 }
 
 const autogroupOf = (pid: number | "self"): string =>

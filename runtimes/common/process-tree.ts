@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import { signalIfAlive } from "../../host/processes/kill-group.js";
 import type { ProcessSample } from "../../simulation/container/index.js";
 
 /** Where the processes of one container are found. */
@@ -116,15 +117,6 @@ export function listCommandLines(): { readonly parent: number; readonly words: r
     const [parent, ...words] = line.trim().split(/\s+/);
     return { parent: Number(parent), words };
   });
-}
-
-/** Signals a process, or a process group if `pid` is negative, unless it has exited. */
-export function signalIfAlive(pid: number, signal: NodeJS.Signals | number): void {
-  try {
-    process.kill(pid, signal);
-  } catch {
-    // The process has already exited.
-  }
 }
 
 /** Lists the other processes in the leader's group, and also the leader's children, which may have left the group. */

@@ -8,7 +8,7 @@
 import type { Duplex } from "node:stream";
 import type { Pod } from "../../client/api.js";
 import type { ContainerConfig, ProcessSample, Signal } from "../../simulation/container/index.js";
-import { SystemError } from "../../simulation/errors.js";
+import { ignoreSystemError } from "../../simulation/errors.js";
 import { pipeBothWays } from "../common/pipe.js";
 import { recordConnection } from "../common/record-connection.js";
 import { type RunContainerState, toRunContainer, toRunFiles } from "./container.js";
@@ -74,11 +74,8 @@ const writeLog = ({ process }: RunMember, stream: "stdout" | "stderr", bytes: Bu
   void process[stream].write(bytes).catch(() => {});
 
 function writeTerminationMessage({ process, config }: RunMember, message: string): void {
-  try {
-    if (config.terminationMessagePath) process.files.write(config.terminationMessagePath, message);
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-  }
+  const { terminationMessagePath } = config;
+  if (terminationMessagePath) ignoreSystemError(() => process.files.write(terminationMessagePath, message));
 }
 
 export class SharedProcess {

@@ -8,6 +8,7 @@ import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { taggedName } from "../../api/machinery/image-reference.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import type { Pod } from "../../client/api.js";
+import { signalIfAlive } from "../../host/processes/kill-group.js";
 import { UserError } from "../../host/user-error.js";
 import { computeLimits } from "../../kubelet/launch-config/limits.js";
 import type {
@@ -30,7 +31,7 @@ import { ANY_ADDRESS } from "../../simulation/kernel/network/virtual-network.js"
 import { runCommand } from "../common/commands.js";
 import type { PlannedMount } from "../common/description.js";
 import { readTerminationMessage } from "../common/files.js";
-import { listTrees, sampleProcesses, signalIfAlive, suspendProcesses } from "../common/process-tree.js";
+import { listTrees, sampleProcesses, suspendProcesses } from "../common/process-tree.js";
 import { listStoredVolumes, placeVolumes, toVolumeMount, updateVolume, type VolumeMount } from "../common/volumes.js";
 import { writeBundle } from "./bundle.js";
 import { ContainerCgroup } from "./cgroups/container.js";

@@ -3,6 +3,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { PassThrough, type Readable, Writable } from "node:stream";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { toShellExitCode } from "../../host/processes/exit-code.js";
 import { loadPty } from "../../host/processes/pty.js";
 import type { WindowSize } from "../../simulation/container/index.js";
@@ -67,11 +68,8 @@ function spawnInTerminal(library: PtyLibrary, [program, ...args]: readonly strin
     });
   });
   const resize = ({ columns, rows }: WindowSize): void => {
-    try {
-      if (isPtyOpen(terminal)) terminal.resize(columns, rows);
-    } catch {
-      // The client has sent a size of 0.
-    }
+    // This throws if the client has sent a size of 0.
+    unlessThrows(() => isPtyOpen(terminal) && terminal.resize(columns, rows));
   };
   return { pid: terminal.pid, stdin, stdout, exited, resize };
 }

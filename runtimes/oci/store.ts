@@ -2,6 +2,7 @@
 
 import { statSync } from "node:fs";
 import { canonicalImage, splitReference } from "../../api/machinery/image-reference.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { createLimiter } from "../../client/helpers/limiter.js";
 import type { OnPullRetry, StoredImage } from "../../kubelet/pod/real-runtime.js";
 import { type CommandRunOptions, runCommand } from "../common/commands.js";
@@ -51,13 +52,9 @@ interface ImageMount extends MountedImage {
 }
 
 function readFileId(file: string): string | undefined {
-  try {
-    const { dev, ino, birthtimeMs } = statSync(file);
-    // Include the creation time, because a new folder can reuse a removed folder's inode.
-    return `${dev}:${ino}:${birthtimeMs}`;
-  } catch {
-    return undefined;
-  }
+  const stats = unlessThrows(() => statSync(file));
+  // Include the creation time, because a new folder can reuse a removed folder's inode.
+  return stats && `${stats.dev}:${stats.ino}:${stats.birthtimeMs}`;
 }
 
 /** Runs a task once for all callers that ask while it is in progress. */

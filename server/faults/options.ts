@@ -1,5 +1,6 @@
 /** Defines the fault types, and validates the options of request faults. */
 import { parseDuration } from "../../api/kinds/time.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import {
   checkFrequency,
   checkInteger,
@@ -263,12 +264,7 @@ function checkVerbs(fault: RequestFault): void {
 
 /** Parses a delay into milliseconds. Throws a 400 if it is invalid. */
 export function parseDelay(delay: number | string, option = "delay"): number {
-  let ms = Number.NaN;
-  try {
-    ms = typeof delay === "string" ? parseDuration(delay) : delay;
-  } catch {
-    // `ms` stays NaN, so the range check below throws.
-  }
+  const ms = typeof delay === "string" ? (unlessThrows(() => parseDuration(delay)) ?? Number.NaN) : delay;
   if (!(ms >= 0 && ms <= MAX_DELAY_MS))
     throw invalidFault(`${option} must be milliseconds, or a duration such as 500ms, 2s or 1m30s; a day at most`);
   return ms;

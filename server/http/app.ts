@@ -12,6 +12,7 @@ import { servesResource } from "../../api/kinds/releases/index.js";
 import { parseDuration } from "../../api/kinds/time.js";
 import { isUpstreamResource } from "../../api/kinds/upstream.js";
 import { isEngineError, messageOrRethrow, publicMessage } from "../../api/machinery/engine-errors.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { StorageError } from "../../storage/errors.js";
 import type { KeyValue } from "../../storage/store.js";
 import type { Aggregator } from "../aggregation/index.js";
@@ -472,9 +473,5 @@ const translateStorageError = (error: unknown): ApiError | undefined =>
 
 /** The media type for an error response, or undefined if the client accepts none that is supported. */
 function tryNegotiate(request: FastifyRequest): NegotiatedMediaType | undefined {
-  try {
-    return negotiate(request.headers.accept, { allowsTransforms: false, hasRouter: false });
-  } catch {
-    return undefined;
-  }
+  return unlessThrows(() => negotiate(request.headers.accept, { allowsTransforms: false, hasRouter: false }));
 }

@@ -7,7 +7,7 @@
 import { lutimesSync, mkdirSync, renameSync, rmdirSync, type Stats, unlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
-import { SystemError } from "../errors.js";
+import { SystemError, tryCall } from "../errors.js";
 import { type Anchor, Anchors } from "./anchors.js";
 import type { DiskBudget } from "./disk-budget.js";
 import { DiskFile, DiskFolder, type DiskOperations, type DiskPath, type RecordedOwner } from "./disk-nodes.js";
@@ -124,12 +124,7 @@ export class DiskRoot implements DiskOperations {
   }
 
   private measureSize(path: string | undefined): number {
-    try {
-      return measureSize(this.find(path, UNTRACKED_SPACE).hostPath);
-    } catch (error) {
-      if (error instanceof SystemError) return 0;
-      throw error;
-    }
+    return tryCall(() => measureSize(this.find(path, UNTRACKED_SPACE).hostPath)) ?? 0;
   }
 
   /** Implements `Containers.remeasure`. */

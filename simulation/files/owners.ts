@@ -1,4 +1,5 @@
 import { isWithin } from "../../api/machinery/paths.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { SystemError } from "../errors.js";
 
 /**
@@ -200,10 +201,6 @@ function replayJournal(text: string): OwnerRecords {
 
 /** Parses a journal line. Returns no fields for a line truncated by a crash. */
 function parseLine(text: string): readonly unknown[] {
-  try {
-    const parts: unknown = JSON.parse(text);
-    return Array.isArray(parts) ? parts : [];
-  } catch {
-    return [];
-  }
+  const parts: unknown = unlessThrows(() => JSON.parse(text));
+  return Array.isArray(parts) ? parts : [];
 }

@@ -1,4 +1,5 @@
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { countWork } from "../../api/machinery/work.js";
 import { OutOfMemory, ProcessEnded, SystemError, WriteError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
@@ -54,11 +55,7 @@ const refuseToSkip = (): boolean => false;
 
 /** Converts a thrown value to text. A user's program may throw a value that has no `toString`. */
 function describeValue(value: unknown): string {
-  try {
-    return String(value);
-  } catch {
-    return Object.prototype.toString.call(value);
-  }
+  return unlessThrows(() => String(value)) ?? Object.prototype.toString.call(value);
 }
 
 /** The kubelet keeps this event, so it must not refer to the whole process. */

@@ -1,5 +1,6 @@
 /** Conversions between types. Source: cel-go common/types: ConvertToType of each type; Go's strconv. */
 import { parseInt64 } from "../../machinery/int64.js";
+import { unlessThrows } from "../../machinery/unless-throws.js";
 import { durationText, goNumber } from "./text.js";
 import { parseDuration, parseTimestamp, timestampOf, timestampText } from "./time.js";
 import {
@@ -90,11 +91,7 @@ function toDouble(value: CelValue): CelValue {
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 function decodeUtf8(bytes: Uint8Array): string {
-  try {
-    return UTF8.decode(bytes);
-  } catch {
-    return fail("invalid UTF-8 in bytes, cannot convert to string");
-  }
+  return unlessThrows(() => UTF8.decode(bytes)) ?? fail("invalid UTF-8 in bytes, cannot convert to string");
 }
 
 /** Converts a value to a string. Library types use their `toString` method. */

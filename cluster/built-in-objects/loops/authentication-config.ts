@@ -8,6 +8,7 @@ import { pemBlocks } from "../../../api/kinds/certificates/pem.js";
 import { CONFIG_MAPS } from "../../../api/kinds/resources.js";
 import type { ConfigMap } from "../../../api/kinds/schema/api/core.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import { FRONT_PROXY_USER } from "../../identity/client-ca.js";
 import type { MaintainedObject } from "./maintained-object.js";
 
@@ -38,13 +39,9 @@ type Data = Readonly<Record<string, string>>;
 
 /** Parses the certificates of a bundle, and skips those that are invalid. */
 const parseBundle = (pem: string): X509Certificate[] =>
-  pemBlocks(Buffer.from(pem).toString("base64")).flatMap(({ bytes }) => {
-    try {
-      return [new X509Certificate(bytes)];
-    } catch {
-      return [];
-    }
-  });
+  pemBlocks(Buffer.from(pem).toString("base64")).flatMap(
+    ({ bytes }) => unlessThrows(() => new X509Certificate(bytes)) ?? [],
+  );
 
 /**
  * Adds the server's CAs to the published ones that have not expired. Its own CAs never expire here, because the
@@ -62,12 +59,8 @@ function mergeBundles(published: string, own: string, now: number): string {
 
 /** Parses a JSON list of strings. Anything else counts as empty. */
 function parseList(json = "[]"): string[] {
-  try {
-    const list: unknown = JSON.parse(json);
-    return Array.isArray(list) ? list.filter((item) => typeof item === "string") : [];
-  } catch {
-    return [];
-  }
+  const list: unknown = unlessThrows(() => JSON.parse(json));
+  return Array.isArray(list) ? list.filter((item) => typeof item === "string") : [];
 }
 
 /** Adds the server's values to the published ones, which may belong to other servers. Unknown keys are dropped. */

@@ -7,6 +7,7 @@ import { hasFiles } from "../../../client/disks/disk-folders.js";
 import { lacksFiles } from "../../../client/disks/used-volumes.js";
 import { assertDiskRoom } from "../../../host/files/disk-headroom.js";
 import { parseJsonRecord } from "../../../host/files/json-record.js";
+import { ignoreMissing } from "../../../host/files/missing.js";
 import { removeTree } from "../../../host/files/remove-tree.js";
 import { renameWithRetries } from "../../../host/files/rename.js";
 import { syncFile } from "../../../host/files/replace-file.js";
@@ -29,11 +30,7 @@ import type { SnapshotContent, SnapshotRepository, SnapshotSummary } from "./typ
 /** The name prefix of incomplete snapshot folders. A valid snapshot name cannot start with it. */
 const PARTIAL_PREFIX = ".partial-";
 
-const listFolderNames = (folder: string): Promise<string[]> =>
-  readdir(folder).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") return [];
-    throw error;
-  });
+const listFolderNames = async (folder: string): Promise<string[]> => (await readdir(folder).catch(ignoreMissing)) ?? [];
 
 /** Reads a snapshot's summary, or returns undefined if the entry `name` in the folder is not a snapshot. */
 async function readSummary(folder: string, name: string): Promise<SnapshotSummary | undefined> {

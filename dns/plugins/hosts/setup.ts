@@ -3,6 +3,7 @@ import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { decodeText } from "../../../api/kinds/text.js";
 import { parseDuration } from "../../../api/kinds/time.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties, type PropertyReaders, parseFlag, requireOnce, unknownProperty } from "../../corefile/read.js";
 import { fallthroughZones, resolvePluginZones } from "../../corefile/zones.js";
@@ -30,12 +31,8 @@ function parseTtl({ args, line }: CorefileDirective): number {
 
 function parseReload({ args, line }: CorefileDirective): number {
   if (args.length !== 1) throw new CorefileError(line, "reload needs a duration (zero seconds to disable)");
-  let reload: number;
-  try {
-    reload = parseDuration(args[0]);
-  } catch {
-    throw new CorefileError(line, `invalid duration for reload '${args[0]}'`);
-  }
+  const reload = unlessThrows(() => parseDuration(args[0]));
+  if (reload === undefined) throw new CorefileError(line, `invalid duration for reload '${args[0]}'`);
   if (reload < 0) throw new CorefileError(line, `invalid negative duration for reload '${args[0]}'`);
   return reload;
 }

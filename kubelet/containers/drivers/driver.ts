@@ -1,6 +1,7 @@
 /** The life cycle that the programs of all kinds of containers share. A subclass adds what is particular to its kind. */
 
 import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import type { Pod } from "../../../client/api.js";
 import type { ActivityTracker, Clock } from "../../../client/component/types.js";
 import type {
@@ -318,12 +319,8 @@ export abstract class Driver implements ContainerProgram {
   }
 
   hasWritableVolume(): boolean {
-    try {
-      return listWritableFolders(this.mounts ?? this.launchConfig().mounts).length > 0;
-    } catch {
-      // The program is deferred, and could not start either.
-      return false;
-    }
+    // If this throws, the program is deferred, and could not start either.
+    return unlessThrows(() => listWritableFolders(this.mounts ?? this.launchConfig().mounts).length > 0) ?? false;
   }
 
   findFirstStart(hasOtherData = false): FirstStart | undefined {

@@ -7,8 +7,9 @@ import type { Readable, Writable } from "node:stream";
 import { spawn } from "cross-spawn";
 import { suspendGuards } from "../../../client/kubeconfig/guards.js";
 import { toShellExitCode } from "../../../host/processes/exit-code.js";
+import { signalIfAlive } from "../../../host/processes/kill-group.js";
 import { IGNORE_STOP_SIGNALS } from "../../common/holder.js";
-import { listGroupMembers, type ProcessRoots, signalIfAlive } from "../../common/process-tree.js";
+import { listGroupMembers, type ProcessRoots } from "../../common/process-tree.js";
 import { type WatchedFiles, withWatchdog } from "../watchdog.js";
 
 interface ProcessLaunch extends WatchedFiles {

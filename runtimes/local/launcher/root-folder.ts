@@ -19,6 +19,7 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
+import { succeeds } from "../../../api/machinery/unless-throws.js";
 import { UserError } from "../../../host/user-error.js";
 import type { MountAccess, PlannedMount } from "../../common/description.js";
 import { fstabLine, HostMounts } from "../../common/host-mounts.js";
@@ -59,14 +60,7 @@ function hasMountPoint(folder: string, point: MountPoint): boolean {
   return existsSync(file) && !lstatSync(file).isSymbolicLink() && isFolder(file) === point.isFolder;
 }
 
-function isWritable(folder: string): boolean {
-  try {
-    accessSync(folder, constants.W_OK | constants.R_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isWritable = (folder: string): boolean => succeeds(() => accessSync(folder, constants.W_OK | constants.R_OK));
 
 /** Lists a folder. An unreadable folder, such as /root, counts as empty. */
 function listEntries(folder: string): Dirent[] {

@@ -5,6 +5,7 @@
 import { accessSync, constants, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { succeeds } from "../../../api/machinery/unless-throws.js";
 import type { Logger } from "../../../client/component/types.js";
 import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { UserError } from "../../../host/user-error.js";
@@ -59,12 +60,8 @@ async function enterScope(log: Logger): Promise<void> {
  */
 function isDelegated(cgroup: string): boolean {
   if (readOuterUid() === 0 && existsSync("/run/systemd/system")) return false;
-  try {
-    accessSync(path.join(cgroup, "cgroup.subtree_control"), constants.W_OK);
-    return existsSync(path.join(cgroup, "cgroup.type"));
-  } catch {
-    return false;
-  }
+  const isWritable = succeeds(() => accessSync(path.join(cgroup, "cgroup.subtree_control"), constants.W_OK));
+  return isWritable && existsSync(path.join(cgroup, "cgroup.type"));
 }
 
 function moveProcessesToLeaf(cgroup: string): void {

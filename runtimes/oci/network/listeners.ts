@@ -1,5 +1,6 @@
 /** Reads where a real pod listens, for `mockube why`. Source: proc(5). */
 import { readFileSync } from "node:fs";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import type { Place } from "../../../simulation/container/index.js";
 import { ANY_ADDRESS } from "../../../simulation/kernel/network/virtual-network.js";
 import { parseTcpSockets } from "../../common/tcp-sockets.js";
@@ -14,12 +15,8 @@ export const parseListeners = (tables: string): Place[] =>
     .sort((a, b) => a.port - b.port);
 
 function readTable(pid: number, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/net/${name}`, "latin1");
-  } catch {
-    // The process has ended, or the kernel has no IPv6.
-    return "";
-  }
+  // The file is missing if the process has ended, or the kernel has no IPv6.
+  return unlessThrows(() => readFileSync(`/proc/${pid}/net/${name}`, "latin1")) ?? "";
 }
 
 /** Lists the TCP listeners in a process's network namespace, unless the process has ended. */

@@ -1,5 +1,6 @@
 /** The keys of service account tokens. Sources: client-go util/keyutil, pkg/serviceaccount/{jwt,openidmetadata}.go. */
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 
 type SigningAlgorithm = "RS256" | "ES256" | "ES384" | "ES512";
 
@@ -62,12 +63,8 @@ function parsePemBlocks(text: string): KeyBlock[] {
 }
 
 function tryParseKey(read: () => KeyObject): KeyObject | undefined {
-  try {
-    const key = read();
-    return key.asymmetricKeyType === "rsa" || key.asymmetricKeyType === "ec" ? key : undefined;
-  } catch {
-    return undefined;
-  }
+  const key = unlessThrows(read);
+  return key?.asymmetricKeyType === "rsa" || key?.asymmetricKeyType === "ec" ? key : undefined;
 }
 
 const PRIVATE_KEY_LABELS = ["EC PRIVATE KEY", "RSA PRIVATE KEY", "PRIVATE KEY"];

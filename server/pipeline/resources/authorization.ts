@@ -12,6 +12,7 @@ import type * as v1 from "../../../api/kinds/schema/api/authorization.v1.js";
 import type { LabelSelectorRequirement } from "../../../api/kinds/schema/api/meta.v1.js";
 import { withDeclarativeErrors } from "../../../api/kinds/validation/declarative/index.js";
 import { collectErrors } from "../../../api/machinery/field.js";
+import { succeeds } from "../../../api/machinery/unless-throws.js";
 import type { AuthorizationAttributes } from "../../auth/authorizer.js";
 import type { UserInfo } from "../../auth/user.js";
 import { badRequest, invalid } from "../../errors.js";
@@ -89,15 +90,6 @@ function describeIgnoredSelector(name: string, invalidPortion: "all" | "some"): 
   return `spec.resourceAttributes.${name} ${outcome} due to parse error`;
 }
 
-function throws(run: () => unknown): boolean {
-  try {
-    run();
-    return false;
-  } catch {
-    return true;
-  }
-}
-
 /**
  * Returns whether "all" or only "some" of a selector's requirements are invalid, or undefined for a valid selector.
  * `parse` and `check` must throw on invalid input.
@@ -110,9 +102,9 @@ function findInvalidPortion(
   const requirements = selector?.requirements ?? [];
   if (!requirements.length) {
     const rawSelector = selector?.rawSelector;
-    return rawSelector && throws(() => parse(rawSelector)) ? "all" : undefined;
+    return rawSelector && !succeeds(() => parse(rawSelector)) ? "all" : undefined;
   }
-  const invalidCount = requirements.filter((requirement) => throws(() => check(requirement))).length;
+  const invalidCount = requirements.filter((requirement) => !succeeds(() => check(requirement))).length;
   if (invalidCount === 0) return undefined;
   return invalidCount === requirements.length ? "all" : "some";
 }

@@ -11,6 +11,7 @@ import { DecodeError } from "../../../api/machinery/decode-error.js";
 import { invalid as invalidValue, quote } from "../../../api/machinery/field.js";
 import { parsePatch as parsePatchText } from "../../../api/machinery/json.js";
 import { withSortedKeys } from "../../../api/machinery/sorted-keys.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import { checkPatchedGvk } from "../../codec/body.js";
 import { decodeValue } from "../../codec/decode.js";
 import { stringify } from "../../codec/encode.js";
@@ -250,11 +251,7 @@ function parseGvk({ apiVersion = "", kind = "" }: ApiObject): { group: string; v
 
 const tryParsePatch = (body: unknown): unknown => {
   if (!(body instanceof Uint8Array)) return body;
-  try {
-    return parsePatchBody(body);
-  } catch {
-    return undefined;
-  }
+  return unlessThrows(() => parsePatchBody(body));
 };
 
 /**

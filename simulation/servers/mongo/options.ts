@@ -3,6 +3,7 @@
  * other keeps the server from answering, because it could decide who has access or whether a real server starts.
  */
 import { parse } from "yaml";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import type { Process } from "../../kernel/program.js";
 import { isAtLeast } from "../versions.js";
 import { DEFAULT_PORT } from "./config.js";
@@ -108,11 +109,10 @@ function parseConfig(text: string): MongodSetting[] {
     return name === undefined ? [] : { name, value };
   });
   if (assignments.length === lines.length) return assignments;
-  try {
-    return flatten(parse(text, { schema: "failsafe", maxAliasCount: 0, logLevel: "error" }), []);
-  } catch {
-    return unparsed;
-  }
+  return (
+    unlessThrows(() => flatten(parse(text, { schema: "failsafe", maxAliasCount: 0, logLevel: "error" }), [])) ??
+    unparsed
+  );
 }
 
 /** Gives `--setParameter name=value` the name that it has in the file. */

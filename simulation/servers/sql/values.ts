@@ -2,6 +2,8 @@
  * Checks and converts values before they are stored, because SQLite itself accepts any value in any column. Also
  * formats stored values for clients.
  */
+
+import { succeeds } from "../../../api/machinery/unless-throws.js";
 import { normalizeDateTime } from "./dates.js";
 import { formatDecimal, parseDecimal, rescale, roundDecimal } from "./decimal.js";
 import { fail, type SqlErrorKind } from "./errors.js";
@@ -28,14 +30,7 @@ function parseBytes(text: string): string {
   return `\\x${Buffer.from(text).toString("hex")}`;
 }
 
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isJson = (text: string): boolean => succeeds(() => JSON.parse(text));
 
 export function checkInteger(integer: bigint, type: SqlType, reject: ValueRejection): bigint {
   const wrap = isUnsigned(type) ? BigInt.asUintN : BigInt.asIntN;

@@ -4,7 +4,8 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, inject, it } from "vitest";
 import type { ClusterOptions } from "../../../cluster/index.js";
-import { listChildren, listTrees, signalIfAlive } from "../../../runtimes/common/process-tree.js";
+import { signalIfAlive } from "../../../host/processes/kill-group.js";
+import { listChildren, listTrees } from "../../../runtimes/common/process-tree.js";
 import { DATA_MOUNT, DATA_VOLUME, ONCE, pod, script, startPod, statusOf } from "../fixtures.js";
 import { podman, SERVING, SMALL, shell, startWithImages } from "./fixtures.js";
 

@@ -3,6 +3,7 @@
  * token/api, util/secrets.
  */
 
+import { unlessThrows } from "../../../machinery/unless-throws.js";
 import type { Secret } from "../../schema/api/core.v1.js";
 import { canonicalTime, parseTime } from "../../time.js";
 
@@ -36,11 +37,7 @@ const textAt = ({ data }: Secret, key: string): string => Buffer.from(data?.[key
 export function bootstrapExpiry(secret: Secret): number | undefined {
   const text = textAt(secret, "expiration");
   if (text === "") return undefined;
-  try {
-    return parseTime(canonicalTime(text) ?? "") || 0;
-  } catch {
-    return 0;
-  }
+  return unlessThrows(() => parseTime(canonicalTime(text) ?? "")) || 0;
 }
 
 /**

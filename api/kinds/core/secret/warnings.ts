@@ -3,6 +3,7 @@
  * crypto/tls.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
+import { unlessThrows } from "../../../machinery/unless-throws.js";
 import { type PemBlock, pemBlocks } from "../../certificates/pem.js";
 import { validateCertificateStructure } from "./x509.js";
 
@@ -34,12 +35,8 @@ export function tlsKeyPairWarnings(certificate: string | undefined, key: string 
 
   const error = validateCertificateStructure(cert.bytes);
   if (error !== undefined) return [error];
-  let publicKey: KeyObject;
-  try {
-    publicKey = new X509Certificate(cert.bytes).publicKey;
-  } catch {
-    return ["x509: malformed certificate"];
-  }
+  const publicKey = unlessThrows(() => new X509Certificate(cert.bytes).publicKey);
+  if (!publicKey) return ["x509: malformed certificate"];
 
   const parsedKey = parsePrivateKey(keyBlock.bytes);
   if (!parsedKey) return ["tls: failed to parse private key"];
@@ -54,11 +51,8 @@ export function tlsKeyPairWarnings(certificate: string | undefined, key: string 
  */
 function parsePrivateKey(der: Buffer): KeyObject | undefined {
   for (const type of ["pkcs1", "pkcs8", "sec1"] as const) {
-    try {
-      return createPrivateKey({ key: der, format: "der", type });
-    } catch {
-      // Try the next format.
-    }
+    const key = unlessThrows(() => createPrivateKey({ key: der, format: "der", type }));
+    if (key) return key;
   }
   return undefined;
 }

@@ -1,5 +1,6 @@
 /** ClusterRole. Sources: pkg/apis/rbac/validation ValidateClusterRole(Update), pkg/registry/rbac/clusterrole. */
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
+import { succeeds } from "../../../machinery/unless-throws.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { labelSelectorAsSelector } from "../../labels.js";
@@ -29,14 +30,7 @@ function validateAggregation(
   return errors;
 }
 
-function isUsable(selector: LabelSelector): boolean {
-  try {
-    labelSelectorAsSelector(selector);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isUsable = (selector: LabelSelector): boolean => succeeds(() => labelSelectorAsSelector(selector));
 
 const validate = (object: ClusterRole, allowInvalid = false): FieldError[] => [
   ...validateRules(object.rules, NAMESPACED),

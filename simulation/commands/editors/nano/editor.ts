@@ -1,6 +1,6 @@
 /** GNU nano's file handling and prompts. Editing is in text.ts. */
 import type { WindowSize } from "../../../container/index.js";
-import { SystemError } from "../../../errors.js";
+import { SystemError, tryCall } from "../../../errors.js";
 import type { FullScreen, ScreenFrame } from "../../../lib/terminal/full-screen.js";
 import { TextTooLong } from "../buffer.js";
 import { type EditorFiles, isDos, toUnixLineEndings } from "../file.js";
@@ -255,12 +255,7 @@ export class NanoEditor implements FullScreen {
 
   /** Whether a file exists. A path that cannot be read counts as existing. */
   private exists(path: string): boolean {
-    try {
-      return this.files.read(path) !== undefined;
-    } catch (error) {
-      if (error instanceof SystemError) return true;
-      throw error;
-    }
+    return tryCall(() => this.files.read(path) !== undefined) ?? true;
   }
 
   private write(path: string, onSaved = (): void => {}): void {

@@ -1,5 +1,5 @@
 /** vi's file commands: `:w`, `:e` and `:r`. */
-import { SystemError } from "../../../errors.js";
+import { SystemError, tryCall } from "../../../errors.js";
 import { isDos, toUnixLineEndings } from "../file.js";
 import { ViError, type ViSession } from "./session.js";
 
@@ -49,12 +49,7 @@ interface WritingOptions {
 
 /** Whether a file does not exist yet. An unreadable file counts as existing. */
 function isNewFile(vi: ViSession, path: string): boolean {
-  try {
-    return vi.files.read(path) === undefined;
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    return false;
-  }
+  return tryCall(() => vi.files.read(path) === undefined) ?? false;
 }
 
 function writeText(vi: ViSession, path: string, text: string, isAppended: boolean): void {
@@ -92,12 +87,7 @@ export function writeFile(vi: ViSession, path: string, { first, last, isForced, 
 
 /** Inserts a file's contents after `line`, for `:r`. A negative line means before the first line. */
 export function insertFile(vi: ViSession, path: string, line: number): void {
-  let text: string | undefined;
-  try {
-    text = vi.files.read(path);
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-  }
+  const text = tryCall(() => vi.files.read(path));
   if (text === undefined) throw new ViError(`E484: Can't open file ${path}`);
   const added = toUnixLineEndings(text).replace(/\n$/, "");
   const position = line < 0 ? { line: 0, column: 0 } : { line, column: vi.lines[line].length };
