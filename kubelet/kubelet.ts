@@ -21,7 +21,7 @@ import { indexByNode, isPodTerminal } from "../client/helpers/pod-util.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../client/helpers/resource-claims.js";
 import { toRunningController } from "../client/workqueue/work-queue.js";
 import { createAllocations } from "./allocation/index.js";
-import { createResizing } from "./allocation/resizing.js";
+import { Resizing } from "./allocation/resizing.js";
 import { runCertificateProjections } from "./certificates/index.js";
 import type { Runner } from "./containers/runner.js";
 import { validateResourceClaims } from "./devices/preparing.js";
@@ -237,7 +237,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     isAdmitted: (pod) => !!pod.status?.startTime && !isPodTerminal(pod),
     onCapacityFreed: retryResizes,
   });
-  const resizing = createResizing({
+  const resizing = new Resizing({
     features: ctx.release.features,
     pace,
     now,

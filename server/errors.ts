@@ -65,7 +65,8 @@ export class ApiError extends Error {
   }
 }
 
-function statusError(code: number, reason: string, message: string, details?: StatusDetails): ApiError {
+/** Creates an ApiError from an explicit code, reason, message and details. */
+export function customError(code: number, reason: string, message: string, details?: StatusDetails): ApiError {
   const status: Status = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message };
   if (reason) status.reason = reason;
   if (details) status.details = details;
@@ -82,7 +83,7 @@ const statusDetails = (resource: GroupResource, name: string): StatusDetails => 
 };
 
 export const notFound = (resource: GroupResource, name: string): ApiError =>
-  statusError(
+  customError(
     404,
     "NotFound",
     `${qualifiedResource(resource)} ${quote(name)} not found`,
@@ -91,10 +92,10 @@ export const notFound = (resource: GroupResource, name: string): ApiError =>
 
 /** The 404 for an unknown resource in a known group. */
 export const unknownResource = (): ApiError =>
-  statusError(404, "NotFound", "the server could not find the requested resource", {});
+  customError(404, "NotFound", "the server could not find the requested resource", {});
 
 export const alreadyExists = (resource: GroupResource, name: string): ApiError =>
-  statusError(
+  customError(
     409,
     "AlreadyExists",
     `${qualifiedResource(resource)} ${quote(name)} already exists`,
@@ -102,7 +103,7 @@ export const alreadyExists = (resource: GroupResource, name: string): ApiError =
   );
 
 export const conflict = (resource: GroupResource, name: string, reason: string): ApiError =>
-  statusError(
+  customError(
     409,
     "Conflict",
     `Operation cannot be fulfilled on ${qualifiedResource(resource)} ${quote(name)}: ${reason}`,
@@ -116,22 +117,22 @@ export const OPTIMISTIC_LOCK_MESSAGE =
 export function forbidden(resource: GroupResource, name: string, reason: string): ApiError {
   const subject = name ? `${qualifiedResource(resource)} ${quote(name)}` : qualifiedResource(resource);
   const message = resource.resource === "" ? `forbidden: ${reason}` : `${subject} is forbidden: ${reason}`;
-  return statusError(403, "Forbidden", message, statusDetails(resource, name));
+  return customError(403, "Forbidden", message, statusDetails(resource, name));
 }
 
-export const badRequest = (message: string): ApiError => statusError(400, "BadRequest", message);
-export const unauthorized = (): ApiError => statusError(401, "Unauthorized", "Unauthorized");
+export const badRequest = (message: string): ApiError => customError(400, "BadRequest", message);
+export const unauthorized = (): ApiError => customError(401, "Unauthorized", "Unauthorized");
 
 /** The 405 for an HTTP method that a resource does not support. */
 export const methodNotSupported = (): ApiError =>
-  statusError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {});
+  customError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {});
 
 /**
  * The error for an unsupported verb on a supported HTTP method, such as watching a list-only resource. Source:
  * errors.NewMethodNotSupported.
  */
 export const actionNotSupported = (resource: GroupResource, action: string): ApiError =>
-  statusError(
+  customError(
     405,
     "MethodNotAllowed",
     `${action} is not supported on resources of kind ${quote(qualifiedResource(resource))}`,
@@ -139,10 +140,10 @@ export const actionNotSupported = (resource: GroupResource, action: string): Api
   );
 
 export const notAcceptable = (accepted: readonly string[]): ApiError =>
-  statusError(406, "NotAcceptable", `only the following media types are accepted: ${accepted.join(", ")}`);
+  customError(406, "NotAcceptable", `only the following media types are accepted: ${accepted.join(", ")}`);
 
 export const unsupportedMediaType = (accepted: readonly string[]): ApiError =>
-  statusError(
+  customError(
     415,
     "UnsupportedMediaType",
     `the body of the request was in an unknown format - accepted media types include: ${accepted.join(", ")}`,
@@ -150,24 +151,24 @@ export const unsupportedMediaType = (accepted: readonly string[]): ApiError =>
 
 /** The 410 for reading a compacted revision, optionally with a new continue token. */
 export const expired = (message: string, freshContinue?: string): ApiError => {
-  const error = statusError(410, "Expired", message);
+  const error = customError(410, "Expired", message);
   if (freshContinue !== undefined) error.status.metadata.continue = freshContinue;
   return error;
 };
 
 /** Creates a 500 with the message `Internal error occurred: …`, as Go's NewInternalError does. */
 export const internalError = (reason: string): ApiError =>
-  statusError(500, "InternalError", `Internal error occurred: ${reason}`, { causes: [{ message: reason }] });
+  customError(500, "InternalError", `Internal error occurred: ${reason}`, { causes: [{ message: reason }] });
 
 /** Creates a 500 that has no `reason` field and adds no prefix to the message. */
-export const bareInternalError = (message: string): ApiError => statusError(500, "", message);
+export const bareInternalError = (message: string): ApiError => customError(500, "", message);
 
 export const timeout = (message: string, retryAfterSeconds = 0): ApiError =>
-  statusError(504, "Timeout", `Timeout: ${message}`, retryAfterSeconds ? { retryAfterSeconds } : {});
+  customError(504, "Timeout", `Timeout: ${message}`, retryAfterSeconds ? { retryAfterSeconds } : {});
 
 /** The 504 for reading a revision that does not exist yet. */
 export const tooLargeResourceVersion = (requested: number | bigint, current: number): ApiError =>
-  statusError(504, "Timeout", `Timeout: Too large resource version: ${requested}, current: ${current}`, {
+  customError(504, "Timeout", `Timeout: Too large resource version: ${requested}, current: ${current}`, {
     causes: [{ reason: "ResourceVersionTooLarge", message: "Too large resource version" }],
     retryAfterSeconds: 1,
   });
@@ -195,24 +196,21 @@ export function invalid(subject: InvalidSubject, name: string, errors: readonly 
   const description = subject.group ? `${subject.kind}.${subject.group}` : subject.kind;
   const summary = texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`;
   const tail = texts.length === 0 ? "" : `: ${summary}`;
-  return statusError(422, "Invalid", `${description} ${quote(name)} is invalid${tail}`, details);
+  return customError(422, "Invalid", `${description} ${quote(name)} is invalid${tail}`, details);
 }
 
 /** The error for a kube-apiserver feature that mockube does not implement. */
 export const notImplemented = (feature: string): ApiError =>
-  statusError(501, "NotImplemented", `mockube does not support ${feature}`, {});
+  customError(501, "NotImplemented", `mockube does not support ${feature}`, {});
 
 /** A 404 for a resource that mockube does not implement, with a message that explains why. */
 export const resourceNotImplemented = (resource: string): ApiError =>
-  statusError(
+  customError(
     404,
     "NotFound",
     `the server could not find the requested resource: mockube does not serve ${resource}`,
     {},
   );
-
-/** Creates an ApiError from an explicit code, reason, message and details. */
-export const customError = statusError;
 
 const hasReason = (error: unknown, reason: string): boolean =>
   error instanceof ApiError && error.status.reason === reason;

@@ -2,6 +2,7 @@
 
 import { isRecord, NumberText, RawJson } from "../machinery/exact.js";
 import { type FieldError, quote } from "../machinery/field.js";
+import { goFloat } from "../machinery/go-json.js";
 
 /** Whether a value is a JSON object. `RawJson` and `NumberText`, which hold source text, do not count. */
 export const isObject = (value: unknown): value is Record<string, unknown> =>
@@ -12,15 +13,6 @@ export function isInt(value: unknown): boolean {
   if (!(value instanceof NumberText)) return typeof value === "bigint" || Number.isSafeInteger(value);
   const { integer } = value;
   return integer !== undefined && BigInt.asIntN(64, integer) === integer;
-}
-
-/** Formats a float like Go's `%v`. Exponent notation is used if the magnitude is below 1e-04 or at least 1e+06. */
-export function goFloat(value: number): string {
-  if (value === 0) return Object.is(value, -0) ? "-0" : "0";
-  const [digits, exponent] = value.toExponential().split("e") as [string, string];
-  const power = Number(exponent);
-  if (power >= -4 && power < 6) return String(value);
-  return `${digits}e${power < 0 ? "-" : "+"}${String(Math.abs(power)).padStart(2, "0")}`;
 }
 
 /** Formats a non-string scalar, for which Go's `%v` and `%#v` agree. */

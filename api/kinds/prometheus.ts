@@ -1,7 +1,7 @@
 /** Metrics in the text format of Prometheus. Source: prometheus/common expfmt text_create.go. */
 
 import { byEntryKey } from "../machinery/compare.js";
-import { goFloat } from "./go-fmt.js";
+import { goFloat } from "../machinery/go-json.js";
 
 export class Histogram {
   /** The number of observations in each bucket. Unlike in the output, these counts are not cumulative. */

@@ -3,6 +3,7 @@
  * which the pipeline combines into one 422 Status.
  */
 
+import { C_ESCAPE_SEQUENCES } from "./escapes.js";
 import { goJson } from "./go-json.js";
 
 /** Error types; the strings are the reasons in `details.causes[].reason`. */
@@ -37,17 +38,7 @@ export const EMPTY_PATH = "[]";
 export const isPrintable = (char: string): boolean =>
   (char >= " " && char <= "~") || /^[\p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(char);
 
-const SHORT_ESCAPES: ReadonlyMap<string, string> = new Map([
-  ['"', '\\"'],
-  ["\\", "\\\\"],
-  ["\n", "\\n"],
-  ["\r", "\\r"],
-  ["\t", "\\t"],
-  ["\x07", "\\a"],
-  ["\b", "\\b"],
-  ["\f", "\\f"],
-  ["\v", "\\v"],
-]);
+export const SHORT_ESCAPES: ReadonlyMap<string, string> = new Map([...C_ESCAPE_SEQUENCES, ['"', '\\"']]);
 
 /** Returns one code point as it appears inside a quoted Go string. */
 function escapeChar(char: string): string {

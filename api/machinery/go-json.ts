@@ -77,3 +77,12 @@ export function indentJson(json: string, unit = "  "): string {
   result.push(json.slice(copiedUpTo));
   return result.join("");
 }
+
+/** Formats a float like Go's `%v`. Exponent notation is used if the magnitude is below 1e-04 or at least 1e+06. */
+export function goFloat(value: number): string {
+  if (value === 0) return Object.is(value, -0) ? "-0" : "0";
+  const [digits, exponent] = value.toExponential().split("e") as [string, string];
+  const power = Number(exponent);
+  if (power >= -4 && power < 6) return String(value);
+  return `${digits}e${power < 0 ? "-" : "+"}${String(Math.abs(power)).padStart(2, "0")}`;
+}

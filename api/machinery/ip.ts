@@ -151,14 +151,9 @@ const CIDR_NOTATION: AddressNotation<ParsedCIDR> = {
 };
 
 /** Returns the first error, if any. Each demand includes those before it. */
-function notationErrors<T>(
-  notation: AddressNotation<T>,
-  value: string,
-  demand: "parsable" | "unambiguous" | "canonical",
-): string[] {
+function notationErrors<T>(notation: AddressNotation<T>, value: string, demand: "unambiguous" | "canonical"): string[] {
   const parsed = notation.parse(value);
   if (!parsed) return [notation.syntaxError];
-  if (demand === "parsable") return [];
   const ambiguity = notation.findAmbiguity(parsed);
   if (ambiguity) return [ambiguity];
   if (demand === "unambiguous") return [];
@@ -166,25 +161,19 @@ function notationErrors<T>(
   return value === canonical ? [] : [`must be in canonical form (${quote(canonical)})`];
 }
 
-const legacyErrors = <T>(
-  notation: AddressNotation<T>,
-  value: string,
-  strict: boolean,
-  storedValues: readonly string[],
-): string[] =>
-  contains(storedValues, value) ? [] : notationErrors(notation, value, strict ? "unambiguous" : "parsable");
+const legacyErrors = <T>(notation: AddressNotation<T>, value: string, storedValues: readonly string[]): string[] =>
+  contains(storedValues, value) ? [] : notationErrors(notation, value, "unambiguous");
 
 /**
- * Validates an IP in a legacy field. `strict` (StrictIPCIDRValidation) also rejects leading zeros and IPv4-mapped
+ * Validates an IP in a legacy field. As with StrictIPCIDRValidation, it rejects leading zeros and IPv4-mapped
  * addresses. A value in `storedValues` is always accepted.
  */
 export function isValidIPForLegacyField(
   field: string,
   value: string,
-  strict: boolean,
   storedValues: readonly string[] = [],
 ): FieldError[] {
-  return legacyErrors(IP_NOTATION, value, strict, storedValues).map((text) => invalid(field, value, text));
+  return legacyErrors(IP_NOTATION, value, storedValues).map((text) => invalid(field, value, text));
 }
 
 /** Returns error messages unless an address is valid and canonical. */
@@ -199,10 +188,9 @@ export const isValidIP = (field: string, value: string): FieldError[] =>
 export function isValidCIDRForLegacyField(
   field: string,
   value: string,
-  strict: boolean,
   storedValues: readonly string[] = [],
 ): FieldError[] {
-  return legacyErrors(CIDR_NOTATION, value, strict, storedValues).map((text) => invalid(field, value, text));
+  return legacyErrors(CIDR_NOTATION, value, storedValues).map((text) => invalid(field, value, text));
 }
 
 /** Checks that a CIDR is valid and canonical. */

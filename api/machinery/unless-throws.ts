@@ -16,3 +16,13 @@ export function succeeds(operation: () => unknown): boolean {
     return false;
   }
 }
+
+/** Returns the result of `compute`, or the error that it throws if that is an `Expected`. Rethrows any other error. */
+export function resultOrError<T, E>(Expected: abstract new (...args: never[]) => E, compute: () => T): T | E {
+  try {
+    return compute();
+  } catch (error) {
+    if (error instanceof Expected) return error;
+    throw error;
+  }
+}

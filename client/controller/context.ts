@@ -1,41 +1,31 @@
 import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { Release } from "../../api/kinds/releases/types.js";
 import { RandomStream } from "../../api/machinery/random-stream.js";
-import type { Client, Informers } from "../client.js";
+import type { Client } from "../client.js";
 import { createActivity } from "../component/activity.js";
 import { Heartbeats } from "../component/heartbeats.js";
-import type { ActivityTracker, Clock, Logger } from "../component/types.js";
+import type { ActivityTracker, Logger } from "../component/types.js";
 import { createEventNameGenerator, type EventNameGenerator } from "../events/names.js";
 import { createRecorders } from "../events/recorder.js";
 import { createJournal, type DecisionJournal } from "../explanations/journal.js";
 import { WorkQueueMetrics } from "./queue-metrics.js";
 import type { ControllerContext } from "./types.js";
 
-interface ControllerContextDeps {
-  readonly client: Client;
-  readonly informers: Informers;
+interface ControllerContextDeps
+  extends Pick<
+    ControllerContext,
+    "client" | "informers" | "clock" | "log" | "isResumed" | "hasWriteBacklog" | "isInitialSync" | "maxRetryDelayMs"
+  > {
   readonly release?: Release;
-  readonly clock: Clock;
-  readonly log: Logger;
   readonly random: () => number;
   /** The source of `newUuid`. Default: an unpredictable one. */
   readonly uuids?: RandomStream;
   readonly activity?: ActivityTracker;
   readonly heartbeats?: Heartbeats;
   readonly journal?: DecisionJournal;
-  /**
-   * True in a fork, and after a restart that defers starting the controllers. Earlier controllers have already handled
-   * the existing objects, so Events are not repeated.
-   */
-  readonly isResumed?: boolean;
-  /** Whether writes are queuing up in the store, in which case new reconciles should wait. */
-  readonly hasWriteBacklog?: () => boolean;
-  /** Whether the keys being enqueued belong to the initial sync after a restart, which has low priority. */
-  readonly isInitialSync?: (() => boolean) | undefined;
   /** Resolves once the cluster has started. Events are not written until then. */
   readonly whenReady?: Promise<void> | undefined;
   readonly eventNames?: EventNameGenerator;
-  readonly maxRetryDelayMs?: number;
 }
 
 /** Creates the context that all controllers share. They also share one generator of Event names. */

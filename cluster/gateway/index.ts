@@ -15,8 +15,8 @@ import { attachedListeners } from "../../controllers/gateway/routes.js";
 import type { ServedResources } from "../../controllers/runtime/served-resources.js";
 import { badRequest, notFound } from "../../server/errors.js";
 import { routeUpgrades } from "../../server/transport/upgrade.js";
+import type { NetworkAddress } from "../../simulation/kernel/attempts.js";
 import { asSocket } from "../network/kubelet-server.js";
-import type { BackendAddress } from "../network/reverse-proxy/endpoints.js";
 import { hostnamesMatching, matchListener } from "./match.js";
 import { GatewayProxy, type GatewayProxyOptions } from "./proxy.js";
 
@@ -42,7 +42,7 @@ export class Gateways {
   readonly controller: Controller;
   private readonly objects: GatewayObjects;
   /** The open connections and their destinations, by the socket that the HTTP server sees. */
-  private readonly clients = new Map<Duplex, BackendAddress & { readonly connection: Duplex }>();
+  private readonly clients = new Map<Duplex, NetworkAddress & { readonly connection: Duplex }>();
   private server: Server | undefined;
 
   constructor(private readonly options: GatewaysOptions) {
@@ -80,7 +80,7 @@ export class Gateways {
   }
 
   /** Finds a listener by its port or name. Throws an API error with the reason if it serves no traffic. */
-  locateListener(namespace: string, name: string, portOrName: number | string): BackendAddress {
+  locateListener(namespace: string, name: string, portOrName: number | string): NetworkAddress {
     const gateway = this.objects.gateway(namespace, name);
     if (!gateway) throw notFound({ group: "gateway.networking.k8s.io", resource: "gateways" }, name);
     const subject = `Gateway ${namespace}/${name}`;

@@ -7,9 +7,10 @@ import type { RandomStream } from "../../api/machinery/random-stream.js";
 import { isPauseDue, withWorkLimit } from "../../api/machinery/work.js";
 import type { ProxyRecord, ProxyRequestFailure } from "../../diagnosis/records/proxy-record.js";
 import type { ProxyHeaders } from "../../server/proxy/headers.js";
+import type { NetworkAddress } from "../../simulation/kernel/attempts.js";
 import { TimeSlicer } from "../../simulation/kernel/scheduling/turns.js";
 import { defaultStatusPage } from "../../simulation/servers/nginx/messages.js";
-import type { BackendAddress, ServiceBackend } from "../network/reverse-proxy/endpoints.js";
+import type { ServiceBackend } from "../network/reverse-proxy/endpoints.js";
 import { backendKey, connectionFailure, requestKey } from "../network/reverse-proxy/record.js";
 import { dialUpstream, forwardableHeaders, relayExchange } from "../network/reverse-proxy/relay.js";
 import { backendTarget, type IngressRoute, matchHost, matchRoute } from "./match.js";
@@ -20,7 +21,7 @@ interface IngressProxyOptions {
   readonly random: RandomStream;
   readonly record: ProxyRecord;
   getRoutingTable(): ReadonlyMap<string, IngressHost>;
-  endpoints(backend: ServiceBackend): readonly BackendAddress[];
+  endpoints(backend: ServiceBackend): readonly NetworkAddress[];
   connect(address: string, port: number): Promise<Duplex>;
   /** The port for HTTPS; undefined if there is none. */
   securePort(): number | undefined;

@@ -5,7 +5,7 @@ import { PODS } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/explanations/journal.js";
 import { isAddon } from "../../client/helpers/addons.js";
-import { createProxy, type ServiceProxy } from "../../kubelet/kube-proxy/index.js";
+import { ServiceProxy } from "../../kubelet/kube-proxy/index.js";
 import { createProxyPorts, isProxyPort } from "../../kubelet/kube-proxy/server.js";
 import { type AddressIndex, createAddressIndex } from "../../kubelet/network/address-owners.js";
 import { createPolicies, NAME_SERVER, type Policies, PROXY_PODS } from "../../kubelet/network/policies/index.js";
@@ -109,7 +109,7 @@ export function createNetwork({
     const addresses: AddressIndex = createAddressIndex(informers(), podAtAddress);
     const shared = { ...rest, informers: informers(), addresses };
     components = {
-      proxy: createProxy(shared),
+      proxy: new ServiceProxy(shared),
       policies: createPolicies(shared),
       servers: serveProxyPorts(createProxyPorts(shared)),
     };

@@ -34,9 +34,6 @@ import type { OciRuntime } from "../../runtimes/oci/runtime.js";
 import type { StreamingRuntime } from "../../server/transport/streaming-runtime.js";
 import type { Containers, Datagrams, UnsavedData } from "../../simulation/container/index.js";
 import type { DiskBudget } from "../../simulation/files/disk-budget.js";
-import type { VolumeUse } from "../../simulation/files/disks.js";
-import type { VolumeOwners } from "../../simulation/files/volume-owners.js";
-import type { Programs } from "../../simulation/modules/types.js";
 import { type ContainersOptions, createContainers } from "../../simulation/runtime/index.js";
 import { type InheritedBudgets, WorkRegistry } from "../../simulation/runtime/work-registry.js";
 import { dnsAddress } from "../built-in-objects/bootstrap.js";
@@ -55,18 +52,23 @@ import { withSilentSessions } from "./silent-sessions.js";
 import { createVolumeFiles, measureMountedVolume } from "./volume-files.js";
 import { createVolumeScrubber } from "./volume-scrubber.js";
 
-interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
+interface SimulatedPodsOptions
+  extends Omit<KubeletOptions, "programRuntime">,
+    Pick<
+      ContainersOptions,
+      | "isFolderLost"
+      | "flushFile"
+      | "volumeOwners"
+      | "volumeUse"
+      | "programs"
+      | "findSubstituteServer"
+      | "onUnsavedData"
+    > {
   readonly clock: Clock;
   readonly activity: ActivityTracker;
   readonly journal: DecisionJournal;
   /** The state folder, or a temporary folder for a cluster in memory. */
   readonly folder: string;
-  /** True once the folder was removed, moved or replaced. */
-  readonly isFolderLost?: () => boolean;
-  /** Makes a file or folder of the host survive a power failure. Default: nothing is flushed. */
-  readonly flushFile?: (path: string) => void;
-  readonly volumeOwners?: VolumeOwners;
-  readonly volumeUse?: VolumeUse;
   readonly createRealRuntime?: ((cluster: ClusterServices) => OciRuntime) | undefined;
   readonly realImageUsage?: RealImageUsage | undefined;
   /** The Service CIDR. */
@@ -93,8 +95,6 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
    * is omitted, tokens are issued on first read.
    */
   hasTokens?(pod: Pod, wake: () => void): boolean;
-  /** Images that run the user's own programs. */
-  readonly programs?: Programs;
   /** See `ClusterOptions.programMemory`. */
   readonly programMemory?: number;
   /** See `ClusterOptions.strict`. */
@@ -107,8 +107,6 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   readonly startupGate: Pick<StartupGate, "wait" | "waitForServers" | "waitAsApiServer">;
   /** Returns the API server's listener for pods, or undefined before it has started. */
   apiListener(): InProcessListener | undefined;
-  readonly findSubstituteServer?: ContainersOptions["findSubstituteServer"];
-  readonly onUnsavedData?: ContainersOptions["onUnsavedData"];
   /** How containers report what is not simulated. */
   readonly assumptions?: Pick<ContainersOptions, "listImages" | "onAssumption">;
   readonly gateways?: Pick<Gateways, "findServer" | "gatewayAt">;

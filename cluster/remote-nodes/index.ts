@@ -28,8 +28,9 @@ import { startDns } from "../../dns/index.js";
 import type { KubeletOptions, NodePool } from "../../kubelet/index.js";
 import { createUsageProvider } from "../../kubelet/metrics/usage.js";
 import { LEASES, type NodeLease } from "../../kubelet/node/lease.js";
-import { type Sharing, shareByLeases } from "../../kubelet/sharding/index.js";
+import { shareByLeases } from "../../kubelet/sharding/index.js";
 import { createOwnNodes, type OwnNodes } from "../../kubelet/sharding/own-nodes.js";
+import type { RepeatingWork } from "../../kubelet/sharding/repeating.js";
 import type { Programs } from "../../simulation/modules/types.js";
 import { createSimulatedPods } from "../pods/simulated-pods.js";
 import { reachableAddress } from "./address.js";
@@ -295,7 +296,7 @@ async function startKubelets(
 function startAcquiringNodes(
   { server, clusterInformers, outages, clock, log }: RemoteClusterLink,
   { ownNodes, ports }: JoinedKubelets,
-): { sharing: Sharing; acquired: ReadonlySet<string> } {
+): { sharing: RepeatingWork; acquired: ReadonlySet<string> } {
   const acquired = new Set<string>();
   const sharing = shareByLeases({
     informers: clusterInformers,

@@ -3,6 +3,7 @@ import type { Gateway, GatewayListener } from "../../api/kinds/gateway-api.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Ingress } from "../../api/kinds/schema/api/networking.v1.js";
 import { tryParseAddress } from "../../api/machinery/addresses.js";
+import { resultOrError } from "../../api/machinery/unless-throws.js";
 import { type CertificateAnnotations, compact, readRequestedSpec, ShimConfigError } from "./annotations.js";
 import { DEFAULT_USAGES } from "./spec.js";
 import type { CertificateSpec } from "./types.js";
@@ -114,10 +115,5 @@ function planOrThrow(owner: ApiObject, defaultIssuer: IssuerRef): ShimPlan {
 
 /** Returns an error if a mistake concerns all of the owner's Certificates, which then stay as they are. */
 export function planCertificates(owner: ApiObject, defaultIssuer: IssuerRef): ShimPlan | ShimConfigError {
-  try {
-    return planOrThrow(owner, defaultIssuer);
-  } catch (error) {
-    if (error instanceof ShimConfigError) return error;
-    throw error;
-  }
+  return resultOrError(ShimConfigError, () => planOrThrow(owner, defaultIssuer));
 }

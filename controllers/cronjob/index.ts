@@ -1,4 +1,5 @@
 import { ScheduleError } from "../../api/kinds/batch/cronjob/schedule.js";
+import { resultOrError } from "../../api/machinery/unless-throws.js";
 import { CRON_JOBS, type CronJob, JOBS, type Job, keyOf, withGvk } from "../../client/api.js";
 import { controllerClient } from "../../client/controller/context.js";
 import type { Controller } from "../../client/controller/types.js";
@@ -60,14 +61,8 @@ export const cronJobController: Controller = {
      * Returns the start time of the next Job, undefined if there will be none, or the error if the schedule is invalid.
      */
     const nextStart = (cronJob: CronJob): number | undefined | Error => {
-      try {
-        return parseCronJobSchedule(cronJob).next(
-          Math.max(ctx.clock.now(), lastScheduledAt(cronJob, cronJob.status ?? {})),
-        );
-      } catch (error) {
-        if (!(error instanceof ScheduleError)) throw error;
-        return error;
-      }
+      const earliest = Math.max(ctx.clock.now(), lastScheduledAt(cronJob, cronJob.status ?? {}));
+      return resultOrError(ScheduleError, () => parseCronJobSchedule(cronJob).next(earliest));
     };
 
     const cleanups = [

@@ -5,13 +5,14 @@ import type { Features } from "../../api/kinds/releases/types.js";
 import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { ObjectReference } from "../../api/kinds/schema/api/core.v1.js";
 import { ZoneError } from "../../api/machinery/time-zone.js";
+import { resultOrError } from "../../api/machinery/unless-throws.js";
 import { CRON_JOBS, type CronJob, JOBS, splitKey, withGvk } from "../../client/api.js";
-import type { Client, Informers } from "../../client/client.js";
-import type { Clock, EventRecorder } from "../../client/component/types.js";
+import type { Clock } from "../../client/component/types.js";
 import type { Reconcile, ReconcileResult } from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { canonicalJson } from "../runtime/hash.js";
+import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { type CronJobSync, type RecordCronJobEvent, startJob, tryDeleteJob } from "./job-control.js";
 import { CRON_JOB, findJobsOverLimit, msUntilNextStart, planCronJob, UnschedulableError } from "./plan.js";
 import { loadTimeZone, parseCronJobSchedule } from "./schedule.js";
@@ -20,13 +21,8 @@ import { observeJobs } from "./status.js";
 /** The delay before the refused deletion of an old Job is tried again. */
 const PRUNE_RETRY_MS = 10_000;
 
-interface CronJobDeps {
+interface CronJobDeps extends Pick<ReconcilerDeps, "client" | "informers" | "clock" | "recorder"> {
   readonly features: Features;
-  /** A client that authenticates as the controller's service account. */
-  readonly client: Client;
-  readonly informers: Informers;
-  readonly clock: Clock;
-  readonly recorder: EventRecorder;
 }
 
 /** Formats a time in RFC 1123 style: `Mon, 02 Jan 2006 15:04:05 +0000`. */
@@ -75,12 +71,9 @@ function decideAndReport(
   recordEvent: RecordCronJobEvent,
 ): ReturnType<typeof planCronJob> | undefined {
   const { spec } = cronJob;
-  let decision: ReturnType<typeof planCronJob>;
-  try {
-    decision = planCronJob(cronJob, status, schedule, now);
-  } catch (error) {
-    if (!(error instanceof UnschedulableError)) throw error;
-    recordEvent("Warning", "InvalidSchedule", `invalid schedule: ${spec.schedule} : ${error.message}`);
+  const decision = resultOrError(UnschedulableError, () => planCronJob(cronJob, status, schedule, now));
+  if (decision instanceof UnschedulableError) {
+    recordEvent("Warning", "InvalidSchedule", `invalid schedule: ${spec.schedule} : ${decision.message}`);
     return undefined;
   }
 

@@ -1,5 +1,6 @@
 import type { Endpoints } from "../../api/kinds/schema/api/core.v1.js";
 import { ENDPOINTS, keyOf, PODS, SERVICES, splitKey } from "../../client/api.js";
+import { controllerClient } from "../../client/controller/context.js";
 import type { Controller } from "../../client/controller/types.js";
 import { errorMessage, ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
@@ -20,9 +21,7 @@ const LEADER_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
 export const endpointsController: Controller = {
   name: "endpoints-controller",
   start(ctx) {
-    const client = ctx.client
-      .as("system:serviceaccount:kube-system:endpoint-controller", "kube-controller-manager")
-      .resource(ENDPOINTS);
+    const client = controllerClient(ctx.client, "endpoint-controller").resource(ENDPOINTS);
     const recorder = ctx.recorder("endpoint-controller");
     const services = ctx.informers.informer(SERVICES);
     const pods = ctx.informers.informer(PODS);

@@ -11,12 +11,12 @@ import type {
 import { ration } from "../runtime/collections.js";
 import {
   endpointHostname,
-  findPort,
   HEADLESS_SERVICE_LABEL,
   isHeadless,
   isReady,
   LAST_CHANGE_TRIGGER_TIME,
   podIPs,
+  resolvePorts,
   shouldPodBeInEndpoints,
 } from "../runtime/endpoints/pods.js";
 import { buildSubset, repackSubsets } from "../runtime/endpoints/repack.js";
@@ -42,22 +42,6 @@ function buildAddress(service: Service, pod: Pod): EndpointAddress | undefined {
     nodeName: pod.spec?.nodeName ?? "",
     targetRef: { kind: "Pod", namespace, name, uid },
   };
-}
-
-/** Resolves the Service's target ports for one pod, omitting named ports that the pod lacks. */
-function resolvePorts(service: Service, pod: Pod): EndpointPort[] {
-  const ports: EndpointPort[] = [];
-  for (const servicePort of service.spec?.ports ?? []) {
-    const port = findPort(pod, servicePort);
-    if (port === undefined) continue;
-    ports.push({
-      ...(servicePort.name ? { name: servicePort.name } : {}),
-      port,
-      protocol: servicePort.protocol ?? "TCP",
-      ...(servicePort.appProtocol !== undefined ? { appProtocol: servicePort.appProtocol } : {}),
-    });
-  }
-  return ports;
 }
 
 /** Builds the endpoint subsets from the Service's pods. Source: pkg/controller/endpoint syncService. */

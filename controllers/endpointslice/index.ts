@@ -3,6 +3,7 @@ import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES, keyOf, NODES, PODS, SERVICES, splitKey } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
 import type { EventRecorder } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
 import type { Controller } from "../../client/controller/types.js";
 import { ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
@@ -90,9 +91,7 @@ function reportOutcome(recorder: EventRecorder, key: string, service: Service, p
 export const endpointSliceController: Controller = {
   name: "endpointslice-controller",
   start(ctx) {
-    const client = ctx.client
-      .as("system:serviceaccount:kube-system:endpointslice-controller", "kube-controller-manager")
-      .resource(ENDPOINT_SLICES);
+    const client = controllerClient(ctx.client, "endpointslice-controller").resource(ENDPOINT_SLICES);
     const writer = new EndpointSliceWriter(client);
     const recorder = ctx.recorder("endpoint-slice-controller");
     const services: Informer<Service> = ctx.informers.informer(SERVICES);

@@ -6,7 +6,7 @@
 import type { Node, Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import type { SlicePort } from "../runtime/endpoints/hash.js";
-import { endpointHostname, findPort, isReady, podIPs, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
+import { endpointHostname, isReady, podIPs, resolvePorts, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 import { withHints } from "./hints.js";
 import { placeEndpoints } from "./placement.js";
 import {
@@ -71,23 +71,9 @@ export function podEndpoint(pod: Pod, node: Node | undefined, service: Service, 
   };
 }
 
-/**
- * Resolves the Service's target ports for one pod, omitting named ports that the pod lacks. Source: getEndpointPorts.
- */
-export function podPorts(service: Service, pod: Pod): SlicePort[] {
-  const ports: SlicePort[] = [];
-  for (const servicePort of service.spec?.ports ?? []) {
-    const port = findPort(pod, servicePort);
-    if (port === undefined) continue;
-    ports.push({
-      name: servicePort.name ?? "",
-      port,
-      protocol: servicePort.protocol ?? "TCP",
-      ...(servicePort.appProtocol !== undefined ? { appProtocol: servicePort.appProtocol } : {}),
-    });
-  }
-  return sortPorts(ports);
-}
+/** The ports of a pod in a slice, where a port without a name has an empty one. */
+export const podPorts = (service: Service, pod: Pod): SlicePort[] =>
+  sortPorts(resolvePorts(service, pod).map((port) => ({ name: "", ...port })));
 
 /** The IP families for which the Service needs slices. Source: getAddressTypesForService. */
 function addressTypes(service: Service): AddressType[] {

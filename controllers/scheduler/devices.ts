@@ -39,9 +39,11 @@ export interface ClaimChoice {
 /** The devices that a pod requests. */
 export interface DeviceDemand {
   readonly info: PodInfo;
+  /** The pod's ResourceClaims; none for most pods. */
   readonly resourceClaims: DeviceClaims;
   /** The pod's extended resources that devices provide, if any. */
   readonly extendedResources: ExtendedResourceState | undefined;
+  /** The remaining number of steps that the search for the pod's devices may take. */
   readonly budget: SearchBudget;
 }
 

@@ -6,18 +6,12 @@
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { PodDisruptionBudget } from "../../client/api.js";
 import { tolerates, untoleratedTaint } from "../../client/helpers/nodes.js";
-import { createSearchBudget, type SearchBudget } from "./allocator/search.js";
+import { createSearchBudget } from "./allocator/search.js";
 import { mayNeedAttaching } from "./attachable.js";
 import type { ClusterInfo } from "./cluster-info.js";
 import type { DefaultSelector } from "./default-selector.js";
-import {
-  type ClaimChoice,
-  chooseDevices,
-  type DeviceClaims,
-  type DeviceListers,
-  deviceClaims,
-  findClaimProblem,
-} from "./devices.js";
+import type { DeviceDemand } from "./devices.js";
+import { type ClaimChoice, chooseDevices, type DeviceListers, deviceClaims, findClaimProblem } from "./devices.js";
 import { comesFromDevices, type ExtendedResourceState, extendedResourceState } from "./extended.js";
 import { declaredFeatures, neededFeatures } from "./features.js";
 import { exceedsVolumeLimits, findMissingDriver } from "./limits.js";
@@ -74,8 +68,7 @@ export interface Rejection {
 }
 
 /** The data of one scheduling attempt (a cycle), computed once before any node is checked. */
-export interface CycleState {
-  readonly info: PodInfo;
+export interface CycleState extends DeviceDemand {
   /** The only nodes that the pod may run on. */
   readonly allowedNodeNames: ReadonlySet<string> | undefined;
   /** The pod's PersistentVolumeClaims, if it has any. */
@@ -90,12 +83,6 @@ export interface CycleState {
   readonly hasInlineDisks: boolean;
   readonly spread: SpreadState | undefined;
   readonly affinity: AffinityState | undefined;
-  /** The pod's ResourceClaims; none for most pods. */
-  readonly resourceClaims: DeviceClaims;
-  /** The pod's DRA-backed extended resources, if any. */
-  readonly extendedResources: ExtendedResourceState | undefined;
-  /** The remaining number of steps that the search for the pod's devices may take. */
-  readonly budget: SearchBudget;
   /** The features that the node's kubelet must have. */
   readonly features: readonly string[];
 }

@@ -2,6 +2,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import type { ConfigMap, Namespace, ServiceAccount } from "../../api/kinds/schema/api/core.v1.js";
 import { CONFIG_MAPS, NAMESPACES, SERVICE_ACCOUNTS } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
+import { controllerClient } from "../../client/controller/context.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/controller/types.js";
 import { ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
@@ -21,9 +22,7 @@ const ignorePermanentErrors = ignoreErrors(isNamespaceTerminating, isNotFound);
 export const serviceAccountController: Controller = {
   name: "service-account-controller",
   start(ctx: ControllerContext): RunningController {
-    const client = ctx.client
-      .as("system:serviceaccount:kube-system:service-account-controller", "kube-controller-manager")
-      .resource(SERVICE_ACCOUNTS);
+    const client = controllerClient(ctx.client, "service-account-controller").resource(SERVICE_ACCOUNTS);
     const namespaces: Informer<Namespace> = ctx.informers.informer(NAMESPACES);
     const accounts: Informer<ServiceAccount> = ctx.informers.informer(SERVICE_ACCOUNTS);
     const queue = createWorkQueue(ctx, {
@@ -64,9 +63,7 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
   return {
     name: "root-ca-certificate-publisher-controller",
     start(ctx) {
-      const client = ctx.client
-        .as("system:serviceaccount:kube-system:root-ca-cert-publisher", "kube-controller-manager")
-        .resource(CONFIG_MAPS);
+      const client = controllerClient(ctx.client, "root-ca-cert-publisher").resource(CONFIG_MAPS);
       const namespaces: Informer<Namespace> = ctx.informers.informer(NAMESPACES);
       const configMaps = ctx.informers.informer(CONFIG_MAPS);
       const wanted = rootCAConfigMap(options.caCert);

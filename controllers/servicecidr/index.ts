@@ -9,7 +9,7 @@ import type { IPAddress, ServiceCIDR } from "../../api/kinds/schema/api/networki
 import { IP_ADDRESSES, SERVICE_CIDRS } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { Controller } from "../../client/controller/types.js";
-import { isNotFound } from "../../client/errors.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import {
@@ -107,13 +107,8 @@ export async function ensureDefaultServiceCIDR(client: Client, cidrs: readonly s
   const resources = client.resource(SERVICE_CIDRS);
   const wanted = defaultServiceCIDR(cidrs);
   const name = wanted.metadata.name ?? "";
-  let serviceCidr: ServiceCIDR;
-  try {
-    serviceCidr = await resources.get("", name);
-  } catch (error) {
-    if (!isNotFound(error)) throw error;
-    serviceCidr = await resources.create("", wanted);
-  }
+  const existing = await resources.get("", name).catch(ignoreErrors(isNotFound));
+  const serviceCidr = existing ?? (await resources.create("", wanted));
   if (serviceCidr.metadata.deletionTimestamp) return;
 
   const conditions = serviceCidr.status?.conditions ?? [];

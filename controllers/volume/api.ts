@@ -18,7 +18,7 @@ import {
   typedResource,
   withGvk,
 } from "../../client/api.js";
-import type { ResourceRef } from "../../client/client.js";
+import type { Informer, ResourceRef } from "../../client/client.js";
 import { PROVISIONED_BY } from "../../client/disks/disk-identity.js";
 import { migratedDriver } from "../../client/helpers/attachable-volumes.js";
 
@@ -145,3 +145,13 @@ export const claimIsForPod = (pod: Pod, claim: PersistentVolumeClaim): boolean =
 export const PODS_BY_CLAIM = "volume.claim";
 
 export type KubeMeta = { metadata: ObjectMeta };
+
+/** The informers that the volume controllers share. Each controller picks those that it reads. */
+export interface VolumeInformers {
+  readonly claims: Informer<PersistentVolumeClaim>;
+  readonly volumes: Informer<PersistentVolume>;
+  readonly classes: Informer<StorageClass>;
+  readonly attributesClasses: Informer<AttributesClass>;
+  readonly pods: Informer<Pod>;
+  readonly nodes: Informer<Node>;
+}

@@ -1,8 +1,8 @@
 /** Routes object changes to the work queues of the volume controllers. */
 
 import type { Features } from "../../api/kinds/releases/types.js";
-import type { Informer } from "../../client/client.js";
 import type { WorkQueue } from "../../client/controller/types.js";
+import type { VolumeInformers } from "./api.js";
 import {
   claimKeysOf,
   hasFinalizer,
@@ -66,10 +66,7 @@ interface VolumeEvents {
   onPod(pod: Pod, old?: Pod): void;
 }
 
-interface ClaimAndVolumeInformers {
-  readonly claims: Informer<PersistentVolumeClaim>;
-  readonly volumes: Informer<PersistentVolume>;
-}
+type ClaimAndVolumeInformers = Pick<VolumeInformers, "claims" | "volumes">;
 
 interface VolumeEventContext extends ClaimAndVolumeInformers {
   readonly queues: VolumeQueues;

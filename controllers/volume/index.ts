@@ -3,6 +3,7 @@
  * modification, and claims of ephemeral volumes. This file only connects informers, queues and reconcilers.
  */
 
+import { VOLUME_ATTACHMENTS } from "../../client/api.js";
 import type { Timer } from "../../client/component/types.js";
 import type {
   Controller,
@@ -30,7 +31,7 @@ import {
   PODS_BY_CLAIM,
   type StorageClass,
 } from "./api.js";
-import { BY_VOLUME, VOLUME_ATTACHMENTS, volumeKeys } from "./attachdetach/api.js";
+import { BY_VOLUME, volumeKeys } from "./attachdetach/api.js";
 import { waitingKeys } from "./binder/plan.js";
 import { Binder, VOLUMES_BY_CLAIM } from "./binder/reconcile.js";
 import type { ClusterEnvironment } from "./classes.js";

@@ -3,6 +3,7 @@
  * pkg/scheduler/eventhandlers.go AdmissionCheck, noderesources/fit.go.
  */
 
+import { safeSysctls } from "../../api/kinds/podsecurity/checks/kernel.js";
 import type { Features } from "../../api/kinds/releases/types.js";
 import { quote } from "../../api/machinery/field.js";
 import type { Node, Pod } from "../../client/api.js";
@@ -76,20 +77,7 @@ function checkResources(pod: Pod, demand: PodDemand, node: Node, capacity: NodeC
 }
 
 /** Sysctls that are safe because they affect only the pod. Source: pkg/kubelet/sysctl/safe_sysctls.go. */
-const SAFE_SYSCTLS = new Set([
-  "kernel.shm_rmid_forced",
-  "net.ipv4.ip_local_port_range",
-  "net.ipv4.ip_local_reserved_ports",
-  "net.ipv4.ip_unprivileged_port_start",
-  "net.ipv4.ping_group_range",
-  "net.ipv4.tcp_fin_timeout",
-  "net.ipv4.tcp_keepalive_intvl",
-  "net.ipv4.tcp_keepalive_probes",
-  "net.ipv4.tcp_keepalive_time",
-  "net.ipv4.tcp_rmem",
-  "net.ipv4.tcp_syncookies",
-  "net.ipv4.tcp_wmem",
-]);
+const SAFE_SYSCTLS = new Set(safeSysctls(32));
 
 const TCP_LATENCY_SYSCTLS = ["net.ipv4.tcp_slow_start_after_idle", "net.ipv4.tcp_notsent_lowat"];
 

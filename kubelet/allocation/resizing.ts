@@ -57,27 +57,6 @@ interface ResizingOptions {
   allocate(pod: Pod): PodRejection | undefined;
 }
 
-export interface Resizing {
-  /** Restores a resize that was in progress before a restart. */
-  recover(pod: Pod, podRecord: PodRecord): void;
-  /** Whether `sync` is needed: the spec has changed, or a resize is deferred. */
-  needsSync(pod: Pod, podRecord: PodRecord): boolean;
-  /** Allocates the pod's requested resources if they fit. Returns the pod with its actual resources, and any Events. */
-  sync(pod: Pod, podRecord: PodRecord): { readonly pod: Pod; readonly events: PodEvent[] };
-  /**
-   * Returns the step that applies the allocated resources to the containers, if a resize is in
-   * progress.
-   */
-  nextStep(pod: Pod, podRecord: PodRecord): PodStep | undefined;
-  /** The pods on a node whose resize is deferred, most urgent first. */
-  deferredPodsOn(node: string): Pod[];
-  forget(pod: Pod): void;
-  /** The pod with its allocated resources and resize conditions, as input for its status. */
-  podForStatus(pod: Pod, podRecord: PodRecord): Pod;
-  /** During a resize, adds the containers' allocated requests and the pod's actual totals to the status. */
-  addResizeStatus(status: PodStatus, pod: Pod, podRecord: PodRecord): PodStatus;
-}
-
 /**
  * Builds a PodResizePending or PodResizeInProgress condition. It keeps the transition time of `old` if the reason is
  * unchanged. Source: updatedPodResizeCondition.
@@ -194,13 +173,14 @@ function totalPodResources(pod: Pod): ResourceRequirements {
   };
 }
 
-class PodResizeManager implements Resizing {
+export class Resizing {
   private readonly resizes = new WeakMap<PodRecord, Resize>();
   /** Deferred resizes, by pod UID. */
   private readonly deferredResizes = new Map<string, PendingResize>();
 
   constructor(private readonly options: ResizingOptions) {}
 
+  /** Restores a resize that was in progress before a restart. */
   recover(pod: Pod, podRecord: PodRecord): void {
     const allocated = readAllocationFromStatus(pod);
     const pending = podCondition(pod, PENDING);
@@ -218,10 +198,12 @@ class PodResizeManager implements Resizing {
     delete podRecord.generation;
   }
 
+  /** Whether `sync` is needed: the spec has changed, or a resize is deferred. */
   needsSync(pod: Pod, podRecord: PodRecord): boolean {
     return podRecord.generation !== pod.metadata.generation || this.deferredResizes.has(podRecord.uid);
   }
 
+  /** Allocates the pod's requested resources if they fit. Returns the pod with its actual resources, and any Events. */
   sync(pod: Pod, podRecord: PodRecord): { readonly pod: Pod; readonly events: PodEvent[] } {
     const resize = this.resizes.get(podRecord);
     const allocated = resize?.allocated ?? readRunningAllocation(pod, podRecord);
@@ -276,6 +258,10 @@ class PodResizeManager implements Resizing {
     return [{ type: "Warning", reason: "ResizeDeferred", message }];
   }
 
+  /**
+   * Returns the step that applies the allocated resources to the containers, if a resize is in
+   * progress.
+   */
   nextStep(pod: Pod, podRecord: PodRecord): PodStep | undefined {
     const resize = this.resizes.get(podRecord);
     return (
@@ -287,6 +273,7 @@ class PodResizeManager implements Resizing {
     );
   }
 
+  /** The pods on a node whose resize is deferred, most urgent first. */
   deferredPodsOn(node: string): Pod[] {
     return [...this.deferredResizes.values()]
       .filter(({ pod }) => pod.spec.nodeName === node)
@@ -298,6 +285,7 @@ class PodResizeManager implements Resizing {
     this.deferredResizes.delete(pod.metadata.uid ?? "");
   }
 
+  /** The pod with its allocated resources and resize conditions, as input for its status. */
   podForStatus(pod: Pod, podRecord: PodRecord): Pod {
     const resize = this.resizes.get(podRecord);
     if (!resize) return pod;
@@ -313,6 +301,7 @@ class PodResizeManager implements Resizing {
     return { ...withAllocation(pod, resize.allocated), status: { ...pod.status, conditions } };
   }
 
+  /** During a resize, adds the containers' allocated requests and the pod's actual totals to the status. */
   addResizeStatus(status: PodStatus, pod: Pod, podRecord: PodRecord): PodStatus {
     const resize = this.resizes.get(podRecord);
     if (!resize?.progress) return status;
@@ -330,5 +319,3 @@ class PodResizeManager implements Resizing {
     };
   }
 }
-
-export const createResizing = (options: ResizingOptions): Resizing => new PodResizeManager(options);

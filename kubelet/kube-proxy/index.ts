@@ -40,18 +40,6 @@ export interface Frontend extends Place {
   readonly filtersClients?: boolean;
 }
 
-export interface ServiceProxy {
-  /**
-   * Finds where a connection may go, without side effects. Returns undefined if no Service has the address. `lost` means
-   * that the packets are dropped or sent to a nonexistent address.
-   */
-  plan(to: Place, from: string, protocol: Protocol): RoutePlan | "lost" | undefined;
-  /** Puts the endpoints in the order in which one connection tries them. */
-  choose(plan: RoutePlan, from: string): Route;
-  /** Lists every destination that `plan` may have endpoints for. */
-  listFrontends(): Frontend[];
-}
-
 /** Returns the external IPs and load balancer IPs for which nodes route connections to the Service. */
 const externalAddresses = ({ spec, status }: StoredService): readonly string[] => [
   ...(spec.externalIPs ?? []),
@@ -93,7 +81,7 @@ function isSourceBlocked(service: StoredService, to: Place, from: string): boole
 const toFrontends = (addresses: readonly string[], port: number | undefined, protocol = "TCP"): Frontend[] =>
   port && (protocol === "TCP" || protocol === "UDP") ? addresses.map((address) => ({ address, port, protocol })) : [];
 
-class KubeProxyRouter implements ServiceProxy {
+export class ServiceProxy {
   private readonly services: ReturnType<typeof serviceInformer>;
   private readonly slicesOf: ReturnType<typeof slicesByService>;
   private readonly applySessionAffinity: ReturnType<typeof createSessionAffinity>;
@@ -109,6 +97,7 @@ class KubeProxyRouter implements ServiceProxy {
     this.findHostPortTarget = createHostPorts(informers);
   }
 
+  /** Lists every destination that `plan` may have endpoints for. */
   listFrontends(): Frontend[] {
     const { informers, addresses } = this.options;
     const nodeAddresses = informers.informer(NODES).list().flatMap(nodeIPs);
@@ -131,12 +120,17 @@ class KubeProxyRouter implements ServiceProxy {
     return [...ofServices, ...ofPods];
   }
 
+  /** Puts the endpoints in the order in which one connection tries them. */
   choose({ endpoints, affinity, ...path }: RoutePlan, from: string): Route {
     const mixed = shuffled(endpoints, this.options.random);
     if (!affinity) return { endpoints: mixed, ...path };
     return { endpoints: this.applySessionAffinity(affinity.key, from, mixed, affinity.seconds * 1000), ...path };
   }
 
+  /**
+   * Finds where a connection may go, without side effects. Returns undefined if no Service has the address. `lost` means
+   * that the packets are dropped or sent to a nonexistent address.
+   */
   plan(to: Place, from: string, protocol: Protocol): RoutePlan | "lost" | undefined {
     const plan = this.route(to, from, protocol);
     const isThroughNode = typeof plan === "object" && this.options.addresses.nodeByIP(to.address);
@@ -246,5 +240,3 @@ class KubeProxyRouter implements ServiceProxy {
       });
   }
 }
-
-export const createProxy = (options: ProxyOptions): ServiceProxy => new KubeProxyRouter(options);

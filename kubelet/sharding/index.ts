@@ -15,6 +15,7 @@ import { isStopped } from "../node/status.js";
 import { LeaseExpiryTracker } from "./expiry.js";
 import { HeldLeases, nodeOwnerMetadata } from "./leases.js";
 import { shareNodes } from "./plan.js";
+import type { RepeatingWork } from "./repeating.js";
 import { repeat } from "./repeating.js";
 
 interface SharingOptions {
@@ -34,13 +35,6 @@ interface SharingOptions {
   readonly ownNodes: { add(node: string): Promise<void> | void; delete(node: string): void };
   /** Whether this node should be distributed among the processes. */
   isShared(node: Node): boolean;
-}
-
-export interface Sharing {
-  /** Resolves when this process has taken its first nodes. */
-  readonly firstRun: Promise<void>;
-  /** Releases all nodes, so that other processes can take them over immediately. */
-  stop(): Promise<void>;
 }
 
 const RENEWAL_CHECK_INTERVAL_MS = 1000;
@@ -220,7 +214,11 @@ class SharingMember {
   }
 }
 
-export function shareByLeases(options: SharingOptions): Sharing {
+/**
+ * `firstRun` resolves when this process has taken its first nodes. `stop` releases all nodes, so that other processes
+ * can take them over immediately.
+ */
+export function shareByLeases(options: SharingOptions): RepeatingWork {
   const member = new SharingMember(options);
   const unsubscribe = member.watchLeases();
 

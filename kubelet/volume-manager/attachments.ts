@@ -15,7 +15,7 @@ import {
 } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { ControllerContext, RunningController } from "../../client/controller/types.js";
-import { isNotFound } from "../../client/errors.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { getAttachableVolume, isControllerAttached } from "../../client/helpers/attachable-volumes.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { hasRecovered, isOffline } from "../node/status.js";
@@ -127,12 +127,10 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       ];
       if (next.join() === reported.join()) return;
 
-      try {
-        const nodeClient = options.client(name).resource(NODES);
-        await nodeClient.modify("", name, (current) => withVolumesInUse(current, next), { subresource: "status" });
-      } catch (error) {
-        if (!isNotFound(error)) throw error;
-      }
+      const nodeClient = options.client(name).resource(NODES);
+      await nodeClient
+        .modify("", name, (current) => withVolumesInUse(current, next), { subresource: "status" })
+        .catch(ignoreErrors(isNotFound));
     },
   });
 

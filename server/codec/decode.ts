@@ -88,11 +88,6 @@ export class JsonText {
       ? this.value.list
       : Object.entries(this.value as Record<string, ExactJson>);
   }
-
-  /** Returns the value as plain JSON. For duplicate keys, the last value wins. */
-  plain(): unknown {
-    return this.keys >= 0 ? this.value : toPlainJson(this.value);
-  }
 }
 
 /**

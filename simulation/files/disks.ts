@@ -23,14 +23,20 @@ export interface VolumeUse {
   recordIfFilled(name: string): void;
 }
 
-/** How a cluster protects its state folder. The options of `simulation/runtime/index.ts` describe them. */
-interface DiskGuards {
+/** How a cluster protects its state folder. */
+export interface DiskGuards {
+  /** True once the state folder was removed, moved or replaced. */
   readonly isFolderLost?: () => boolean;
   readonly hasDiskRoom?: HasDiskRoom;
+  /** Limits the files of all pods on the host's disk. */
   readonly diskBudget?: DiskBudget;
+  /** Makes a file or folder of the host survive a power failure. Default: nothing is flushed. */
   readonly flushFile?: (path: string) => void;
+  /** Default: simulated ones. */
   readonly volumeOwners?: VolumeOwners;
+  /** Whether the clock is manual or skips, so that files never keep the time that the host gives them. */
   readonly hasSimulatedClock?: boolean;
+  /** Default: a missing volume is created again. */
   readonly volumeUse?: VolumeUse;
 }
 

@@ -4,13 +4,12 @@ import type { ImageReference } from "../../api/machinery/image-reference.js";
 import type { RandomStream } from "../../api/machinery/random-stream.js";
 import type { ContainerConfig, Containers } from "../container/index.js";
 import { FileSystemSetUpError } from "../errors.js";
-import type { DiskBudget } from "../files/disk-budget.js";
-import { Disks, type VolumeUse } from "../files/disks.js";
+import type { DiskGuards } from "../files/disks.js";
+import { Disks } from "../files/disks.js";
 import { emptyFolder } from "../files/empty-folder.js";
 import { changeVolumeGroup, folderVolume, resolveHostPath } from "../files/mounts.js";
 import { clusterFileLimits, FileQuota } from "../files/quota.js";
 import { resetSharedFile, storeSharedFile } from "../files/shared-file.js";
-import type { VolumeOwners } from "../files/volume-owners.js";
 import { laptopImage } from "../images/catalogue/laptop.js";
 import { type Image, resolveCommand } from "../images/image.js";
 import { imageOf as ourImageOf } from "../images/index.js";
@@ -36,28 +35,16 @@ import { createRootFileSystem, lookUpFolder } from "./root.js";
 import { startContainer } from "./start.js";
 import { WorkRegistry } from "./work-registry.js";
 
-export interface ContainersOptions extends VirtualNetworkOptions {
+export interface ContainersOptions extends VirtualNetworkOptions, Omit<DiskGuards, "hasDiskRoom"> {
+  /** Whether pods may write this much to the host's disk. Default: until the disk is full. */
+  readonly hasDiskRoom?: (path: string, bytes: number, isFinalSave: boolean) => boolean;
   readonly clock: KernelClock;
-  /** Whether the clock is manual or skips, so that files never keep the time that the host gives them. */
-  readonly hasSimulatedClock?: boolean;
   /** The stream from which each container's own is derived. Default: unpredictable values. */
   readonly randomStreams?: RandomStream | undefined;
   /** The state folder, which contains the mounted folders. */
   readonly stateFolder: string;
-  /** True once the state folder was removed, moved or replaced. */
-  readonly isFolderLost?: () => boolean;
-  /** Makes a file or folder of the host survive a power failure. Default: nothing is flushed. */
-  readonly flushFile?: (path: string) => void;
-  /** Default: simulated ones. */
-  readonly volumeOwners?: VolumeOwners;
-  /** Default: a missing volume is created again. */
-  readonly volumeUse?: VolumeUse;
-  /** Whether pods may write this much to the host's disk. Default: until the disk is full. */
-  readonly hasDiskRoom?: (path: string, bytes: number, isFinalSave: boolean) => boolean;
   /** Called if a server that was told to exit cannot save its data, unless the whole cluster is stopping. */
   readonly onUnsavedData?: (unsaved: UnsavedData) => void;
-  /** Limits the files of all pods on the host's disk. */
-  readonly diskBudget?: DiskBudget;
   /** Sends a DNS query to the cluster's name server on behalf of the client at `from`. */
   ask(message: Uint8Array, from: string, onDenied?: OnDenied): ReturnType<NetworkStack["ask"]>;
   /** Creates the DNS server for a pod that runs CoreDNS. */

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { createInformers } from "../../client/in-process/informers.js";
-import { createProxy, type ServiceProxy } from "../../kubelet/kube-proxy/index.js";
+import { ServiceProxy } from "../../kubelet/kube-proxy/index.js";
 import { createAddressIndex } from "../../kubelet/network/address-owners.js";
 import { createPipeline } from "../server/pipeline/test-pipeline.js";
 
@@ -143,7 +143,7 @@ beforeAll(async () => {
     Array.from({ length: 50 }, (_, i) => at(`10.0.2.${i + 1}`, READY)),
   );
   const informers = createInformers(pipeline.services);
-  proxy = createProxy({
+  proxy = new ServiceProxy({
     informers,
     addresses: createAddressIndex(informers, () => undefined),
     random: Math.random,

@@ -2,6 +2,8 @@
  * Formats CEL values for error messages and `string()`. Source: Go's strconv.FormatFloat; cel-go common/types: String
  * and ConvertToType of each type.
  */
+
+import { goFloat } from "../../machinery/go-json.js";
 import { isMap, mapEntries } from "./maps.js";
 import { Optional } from "./optional.js";
 import { timestampText } from "./time.js";
@@ -25,11 +27,7 @@ function plainNumber(value: number): string {
 export function goNumber(value: number): string {
   if (Number.isNaN(value)) return "NaN";
   if (!Number.isFinite(value)) return value > 0 ? "+Inf" : "-Inf";
-  if (value === 0) return Object.is(value, -0) ? "-0" : "0";
-  const [mantissa, power] = value.toExponential().split("e") as [string, string];
-  const exponent = Number(power);
-  if (exponent >= -4 && exponent < 6) return plainNumber(value);
-  return `${mantissa}e${exponent < 0 ? "-" : "+"}${String(Math.abs(exponent)).padStart(2, "0")}`;
+  return goFloat(value);
 }
 
 /** Formats a duration in seconds, with float64 precision. */

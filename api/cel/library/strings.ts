@@ -3,6 +3,7 @@
  * version 2.
  */
 
+import { SHORT_ESCAPES } from "../../machinery/field.js";
 import { countWork, failAtWorkLimit } from "../../machinery/work.js";
 import { goText } from "../evaluate/text.js";
 import { type CelLibrary, type CelList, fail } from "../evaluate/values.js";
@@ -116,18 +117,6 @@ function join(list: CelList, separator = ""): string {
   return list.join(separator);
 }
 
-const ESCAPED: Readonly<Record<string, string>> = {
-  "\x07": "\\a",
-  "\b": "\\b",
-  "\f": "\\f",
-  "\n": "\\n",
-  "\r": "\\r",
-  "\t": "\\t",
-  "\v": "\\v",
-  "\\": "\\\\",
-  '"': '\\"',
-};
-
 /** The characters that unicode.IsSpace accepts. */
 const SPACE = "[\\t\\n\\v\\f\\r \\u0085\\u00a0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000]";
 const LEADING_SPACE = new RegExp(`^${SPACE}+`);
@@ -147,7 +136,7 @@ export const STRINGS: CelLibrary = {
   replace,
   split,
   // The pattern matches `"`, `\` and everything outside printable ASCII.
-  "strings.quote": (text: string) => `"${text.replace(/[^ !#-[\]-~]/g, (char) => ESCAPED[char] ?? char)}"`,
+  "strings.quote": (text: string) => `"${text.replace(/[^ !#-[\]-~]/g, (char) => SHORT_ESCAPES.get(char) ?? char)}"`,
   substring,
   trim: trimSpace,
   upperAscii: (text: string) => text.replace(/[a-z]+/g, (letters) => letters.toUpperCase()),

@@ -6,12 +6,16 @@
 import { duplicate, type FieldError, invalid, required } from "../../machinery/field.js";
 import { flagDuplicates } from "../../machinery/lists.js";
 import { isFullyQualifiedName, nameIsDNSSubdomain } from "../../machinery/names.js";
+import type { Kind } from "../kind.js";
 import { knownReviewVersion, REVIEW_VERSIONS } from "../reviews.js";
 import type { MutatingWebhook, ValidatingWebhook } from "../schema/api/admissionregistration.v1.js";
 import { isPresent, validateEach } from "../validation/each.js";
 import { semanticEqual } from "../validation/equality.js";
 import { validateLabelSelector, validateObjectMeta } from "../validation/metadata.js";
 import { validateReviewVersions, validateWebhookClient } from "../validation/webhook.js";
+import { defaultWebhooks } from "./defaults.js";
+import { admissionKind } from "./policy.js";
+import { webhookPrinter } from "./printers.js";
 import {
   FAILURE_POLICIES,
   MATCH_POLICIES,
@@ -22,6 +26,7 @@ import {
   validateRuleWithOperations,
 } from "./rules.js";
 import type { WebhookConfiguration } from "./types.js";
+import { webhookWarnings } from "./virtual-resources.js";
 
 export type Webhook = ValidatingWebhook & MutatingWebhook;
 
@@ -101,10 +106,7 @@ function applyRules(hooks: readonly Webhook[], stored: readonly Webhook[], mutat
   return validateEach(hooks, "webhooks", (hook, path, i) => rules.flatMap((rule) => rule(hook, path, i)));
 }
 
-export const validateWebhooks = (object: WebhookConfiguration, mutating: boolean): FieldError[] =>
-  applyRules(webhooksOf(object), [], mutating);
-
-export const validateWebhooksUpdate = (
+const validateWebhooksUpdate = (
   object: WebhookConfiguration,
   old: WebhookConfiguration,
   mutating: boolean,
@@ -112,3 +114,13 @@ export const validateWebhooksUpdate = (
   ...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain),
   ...applyRules(webhooksOf(object), webhooksOf(old), mutating),
 ];
+
+/** Returns the Kind of a MutatingWebhookConfiguration or a ValidatingWebhookConfiguration. */
+export const webhookConfigurationKind = <T extends WebhookConfiguration>(kind: string, mutating: boolean): Kind<T> => ({
+  ...admissionKind(kind),
+  defaults: (object) => defaultWebhooks(object, mutating),
+  validate: (object) => applyRules(webhooksOf(object), [], mutating),
+  validateUpdate: (object, old) => validateWebhooksUpdate(object, old, mutating),
+  printer: webhookPrinter,
+  warnings: webhookWarnings,
+});

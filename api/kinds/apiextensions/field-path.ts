@@ -2,6 +2,9 @@
  * Parses the field paths of CEL rules and selectable fields, such as `.spec.size`, `.spec['odd.name']` and
  * `.labels.key`. Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go ValidFieldPath.
  */
+
+import { C_ESCAPES } from "../../machinery/escapes.js";
+import { resultOrError } from "../../machinery/unless-throws.js";
 import type { Structural } from "../schema/schema.js";
 
 export interface FieldPath {
@@ -14,17 +17,7 @@ export interface FieldPath {
 /** A token: `.`, `[`, `]`, a string in single quotes, or the text between these. */
 const TOKEN = /[.[\]]|'(?:\\'|[^'\\]|\\(?!'))*'|'[\s\S]*|[^.[\]]+/gy;
 
-const ESCAPES: Readonly<Record<string, string>> = {
-  "'": "'",
-  "\\": "\\",
-  a: "\x07",
-  b: "\b",
-  f: "\f",
-  n: "\n",
-  r: "\r",
-  t: "\t",
-  v: "\v",
-};
+const ESCAPES: Readonly<Record<string, string>> = { ...C_ESCAPES, "'": "'" };
 
 class BadPath extends Error {}
 
@@ -85,10 +78,6 @@ export function resolveFieldPath(
   schema: Structural,
   allowBrackets = true,
 ): FieldPath | { readonly error: string } {
-  try {
-    return parse(text, schema, allowBrackets);
-  } catch (error) {
-    if (error instanceof BadPath) return { error: error.message };
-    throw error;
-  }
+  const parsed = resultOrError(BadPath, () => parse(text, schema, allowBrackets));
+  return parsed instanceof BadPath ? { error: parsed.message } : parsed;
 }

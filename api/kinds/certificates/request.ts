@@ -3,6 +3,7 @@
  * Source: Go's crypto/x509 ParseCertificateRequest.
  */
 import type { KeyObject } from "node:crypto";
+import { resultOrError } from "../../machinery/unless-throws.js";
 import { DerError, DerReader } from "./der.js";
 import { readAlgorithm, readPublicKey } from "./key.js";
 import { type AlternativeNames, readAlternativeNames } from "./names.js";
@@ -40,12 +41,8 @@ export function parseCertificateRequest(data: string | undefined): CertificateRe
 
 /** Parses a request in DER. Returns undefined if it is malformed. */
 export function tryParseDerRequest(der: Buffer): CertificateRequest | undefined {
-  try {
-    return parse(der);
-  } catch (error) {
-    if (error instanceof DerError) return undefined;
-    throw error;
-  }
+  const request = resultOrError(DerError, () => parse(der));
+  return request instanceof DerError ? undefined : request;
 }
 
 function parse(bytes: Buffer): CertificateRequest {

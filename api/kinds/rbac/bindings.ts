@@ -10,10 +10,10 @@ import { withFeatureRevision } from "../releases/revised-errors.js";
 import type { RoleBinding, RoleRef, Subject } from "../schema/api/rbac.v1.js";
 import { validateDNS1123Subdomain, validateRequired } from "../validation/core.js";
 import { FIELD_IS_IMMUTABLE } from "../validation/metadata.js";
-import { nameIsRbacName, RBAC_GROUP } from "./common.js";
+import { nameIsRbacName, RBAC_GROUP, RBAC_KIND, validateAsUpdate } from "./common.js";
 
 /** Defaults the API group of users, groups and roles to the RBAC group. Service accounts use the core group. */
-export function defaultBinding(object: RoleBinding): void {
+function defaultBinding(object: RoleBinding): void {
   object.roleRef ??= emptyStruct();
   object.roleRef.apiGroup ||= RBAC_GROUP;
   for (const subject of object.subjects ?? []) {
@@ -22,7 +22,7 @@ export function defaultBinding(object: RoleBinding): void {
 }
 
 /** Validates roleRef and subjects; `roleKinds` are the kinds that roleRef may have. */
-export function validateBinding(object: RoleBinding, namespaced: boolean, roleKinds: readonly string[]): FieldError[] {
+function validateBinding(object: RoleBinding, namespaced: boolean, roleKinds: readonly string[]): FieldError[] {
   const errors: FieldError[] = [];
   const { apiGroup = "", kind = "", name = "" }: Partial<RoleRef> = object.roleRef ?? {};
   if (apiGroup !== RBAC_GROUP) errors.push(notSupportedText("roleRef.apiGroup", apiGroup, [RBAC_GROUP]));
@@ -48,7 +48,7 @@ function validateSubject(subject: Subject, namespaced: boolean, path: string): F
 }
 
 /** Rejects changes to `roleRef`. The error prints the value as upstream's internal type. */
-export function validateRoleRefUnchanged(object: RoleBinding, old: RoleBinding): FieldError[] {
+function validateRoleRefUnchanged(object: RoleBinding, old: RoleBinding): FieldError[] {
   const toInternal = ({ apiGroup = "", kind = "", name = "" }: Partial<RoleRef>) => ({
     APIGroup: apiGroup,
     Kind: kind,
@@ -89,4 +89,11 @@ export function bindingPrinter(kind: string, roleDescription: string): Printer<R
       formatSubjects("ServiceAccount", (subject) => `${subject.namespace ?? ""}/${subject.name}`),
     ];
   });
+}
+
+/** Returns the part of a Kind that RoleBinding and ClusterRoleBinding share. `roleKinds` are the kinds of roleRef. */
+export function bindingKind(namespaced: boolean, roleKinds: readonly string[]) {
+  const validate = (object: RoleBinding): FieldError[] => validateBinding(object, namespaced, roleKinds);
+  const validateUpdate = validateAsUpdate(namespaced, validate, validateRoleRefUnchanged);
+  return { ...RBAC_KIND, namespaced, defaults: defaultBinding, validate, validateUpdate };
 }

@@ -8,6 +8,7 @@ import type { EndpointSlice } from "../../../api/kinds/schema/api/discovery.v1.j
 import type { IngressServiceBackend } from "../../../api/kinds/schema/api/networking.v1.js";
 import { ENDPOINT_SLICES, SERVICES } from "../../../client/api.js";
 import type { Informers } from "../../../client/client.js";
+import type { NetworkAddress } from "../../../simulation/kernel/attempts.js";
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 const BY_SERVICE = "reverse-proxy/service";
@@ -16,13 +17,8 @@ export interface ServiceBackend extends IngressServiceBackend {
   readonly namespace: string;
 }
 
-export interface BackendAddress {
-  readonly address: string;
-  readonly port: number;
-}
-
 /** Returns the first address of each ready endpoint, with the port that the Service's port maps to. */
-function readyAddresses(slice: EndpointSlice, servicePort: ServicePort): BackendAddress[] {
+function readyAddresses(slice: EndpointSlice, servicePort: ServicePort): NetworkAddress[] {
   const targetPort = slice.ports?.find((candidate) => (candidate.name ?? "") === (servicePort.name ?? ""))?.port;
   if (targetPort === undefined) return [];
   const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
@@ -33,7 +29,7 @@ function readyAddresses(slice: EndpointSlice, servicePort: ServicePort): Backend
 export function createEndpointResolver(
   informers: Informers,
   { matchesTargetPort = false } = {},
-): (backend: ServiceBackend) => readonly BackendAddress[] {
+): (backend: ServiceBackend) => readonly NetworkAddress[] {
   const services = informers.informer(SERVICES);
   const slices = informers.informer<EndpointSlice>(ENDPOINT_SLICES);
   slices.addIndex(BY_SERVICE, ({ metadata }) => [`${metadata.namespace}/${metadata.labels?.[SERVICE_NAME]}`]);

@@ -9,7 +9,7 @@ import { type ProxyHeaders, parseRawHeaders, removeHopByHop } from "../../../ser
 import { pipeConnections } from "../../../server/proxy/upgrade.js";
 import { hasBodyHeaders } from "../../../server/transport/receive-body.js";
 import { getUpgradeConnection, type UpgradeConnection } from "../../../server/transport/upgrade.js";
-import type { BackendAddress } from "./endpoints.js";
+import type { NetworkAddress } from "../../../simulation/kernel/attempts.js";
 
 interface RelayedRequest {
   /** The path and query for the backend. */
@@ -33,12 +33,12 @@ export function forwardableHeaders(request: IncomingMessage): ProxyHeaders {
 
 interface UpstreamDialResult {
   readonly connection?: Duplex;
-  readonly lastFailure?: BackendAddress & { readonly error: NodeJS.ErrnoException };
+  readonly lastFailure?: NetworkAddress & { readonly error: NodeJS.ErrnoException };
 }
 
 /** Connects to the first endpoint that accepts. The starting endpoint rotates (round robin). */
 export async function dialUpstream(
-  addresses: readonly BackendAddress[],
+  addresses: readonly NetworkAddress[],
   roundRobinIndex: number,
   connect: (address: string, port: number) => Promise<Duplex>,
 ): Promise<UpstreamDialResult> {

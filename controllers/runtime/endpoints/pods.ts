@@ -5,7 +5,7 @@
 
 import { matchesLabelSet } from "../../../api/kinds/labels.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
-import type { Pod, PodCondition, Service, ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
+import type { EndpointPort, Pod, PodCondition, Service, ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
 import { BUDGETS } from "../../../api/machinery/budgets.js";
 import type { Informer } from "../../../client/client.js";
 import { isPodTerminal } from "../../../client/helpers/pod-util.js";
@@ -159,4 +159,22 @@ export class TriggerTimeTracker {
   forget(key: string): void {
     this.lastSyncByService.delete(key);
   }
+}
+
+/**
+ * Resolves the Service's target ports for one pod, omitting named ports that the pod lacks. Source: getEndpointPorts.
+ */
+export function resolvePorts(service: Service, pod: Pod): EndpointPort[] {
+  const ports: EndpointPort[] = [];
+  for (const servicePort of service.spec?.ports ?? []) {
+    const port = findPort(pod, servicePort);
+    if (port === undefined) continue;
+    ports.push({
+      ...(servicePort.name ? { name: servicePort.name } : {}),
+      port,
+      protocol: servicePort.protocol ?? "TCP",
+      ...(servicePort.appProtocol !== undefined ? { appProtocol: servicePort.appProtocol } : {}),
+    });
+  }
+  return ports;
 }

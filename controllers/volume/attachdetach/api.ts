@@ -2,14 +2,6 @@
 import type { PersistentVolume, VolumeAttachment } from "../../../client/api.js";
 import { translateToCsi } from "../../../client/helpers/attachable-volumes.js";
 
-export { CSI_DRIVERS, type CSIDriver, VOLUME_ATTACHMENTS, type VolumeAttachment } from "../../../client/api.js";
-export {
-  type AttachableVolume,
-  getAttachableVolume,
-  isControllerAttached,
-  translateToCsi,
-} from "../../../client/helpers/attachable-volumes.js";
-
 /**
  * Indexes volumes by their unique name (driver and handle), as a Node's status lists it. Volumes with the same handle
  * share their attachments.

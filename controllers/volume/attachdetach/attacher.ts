@@ -2,6 +2,9 @@
  * Carries out attachments for the simulated drivers, as their external attachers do. Source:
  * kubernetes-csi/external-attacher pkg/controller (csi_handler.go, util.go).
  */
+
+import type { VolumeAttachment } from "../../../client/api.js";
+import { VOLUME_ATTACHMENTS } from "../../../client/api.js";
 import type { Client } from "../../../client/client.js";
 import type { ControllerContext } from "../../../client/controller/types.js";
 import { errorMessage, ignoreErrors, isNotFound } from "../../../client/errors.js";
@@ -17,7 +20,7 @@ import {
 } from "../api.js";
 import type { VolumeDriver, VolumeDriverLookup } from "../driver/driver.js";
 import { requireSecret } from "../secrets.js";
-import { BY_VOLUME, VOLUME_ATTACHMENTS, type VolumeAttachment } from "./api.js";
+import { BY_VOLUME } from "./api.js";
 import type { AttachInformers } from "./reconcile.js";
 
 /** The finalizer with which a driver protects attachments and volumes. Source: GetFinalizerName, SanitizeDriverName. */

@@ -3,9 +3,11 @@
  * the pods of a claim and the attachments of a node, so pods without claims cause no work.
  */
 
-import { keyOf } from "../../../client/api.js";
+import type { CSIDriver, VolumeAttachment } from "../../../client/api.js";
+import { CSI_DRIVERS, keyOf, VOLUME_ATTACHMENTS } from "../../../client/api.js";
 import { CHANGES_ONLY } from "../../../client/client.js";
 import type { Controller, ControllerContext, WorkQueue } from "../../../client/controller/types.js";
+import { isControllerAttached, translateToCsi } from "../../../client/helpers/attachable-volumes.js";
 import { isNodeReady } from "../../../client/helpers/nodes.js";
 import { indexByNode } from "../../../client/helpers/pod-util.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
@@ -24,20 +26,7 @@ import {
 } from "../api.js";
 import type { VolumeDriverLookup } from "../driver/driver.js";
 import { explainAttachFailure } from "../explanations.js";
-import {
-  BY_NODE,
-  BY_UNIQUE_NAME,
-  BY_VOLUME,
-  CSI_DRIVERS,
-  type CSIDriver,
-  isControllerAttached,
-  nodeKeys,
-  translateToCsi,
-  uniqueNameKeys,
-  VOLUME_ATTACHMENTS,
-  type VolumeAttachment,
-  volumeKeys,
-} from "./api.js";
+import { BY_NODE, BY_UNIQUE_NAME, BY_VOLUME, nodeKeys, uniqueNameKeys, volumeKeys } from "./api.js";
 import { ExternalAttacher } from "./attacher.js";
 import { needsVolumes } from "./plan.js";
 import { AttachDetach, type AttachInformers } from "./reconcile.js";

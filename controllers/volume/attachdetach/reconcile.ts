@@ -1,32 +1,24 @@
 /** Creates and deletes VolumeAttachments, records their Events, and maintains each Node's `status.volumesAttached`. */
+
+import type { CSIDriver, VolumeAttachment } from "../../../client/api.js";
+import { VOLUME_ATTACHMENTS } from "../../../client/api.js";
 import type { Client, Informer } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import { controllerClient } from "../../../client/controller/context.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import type { DecisionStatement } from "../../../client/explanations/journal.js";
-import { parseTime } from "../../../client/helpers/time.js";
+import type { AttachableVolume } from "../../../client/helpers/attachable-volumes.js";
 import {
-  NODES,
-  type Node,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  PODS_BY_CLAIM,
-  type Pod,
-} from "../api.js";
-import { explainDeletedNodeWait } from "../explanations.js";
-import {
-  type AttachableVolume,
-  BY_NODE,
-  BY_UNIQUE_NAME,
-  BY_VOLUME,
-  type CSIDriver,
   getAttachableVolume,
   isControllerAttached,
   translateToCsi,
-  VOLUME_ATTACHMENTS,
-  type VolumeAttachment,
-} from "./api.js";
+} from "../../../client/helpers/attachable-volumes.js";
+import { parseTime } from "../../../client/helpers/time.js";
+import type { VolumeInformers } from "../api.js";
+import { NODES, type Node, type PersistentVolume, PODS_BY_CLAIM, type Pod } from "../api.js";
+import { explainDeletedNodeWait } from "../explanations.js";
+import { BY_NODE, BY_UNIQUE_NAME, BY_VOLUME } from "./api.js";
 import {
   type AttachPlan,
   type AttachPlanInput,
@@ -40,11 +32,7 @@ import {
   planVolumesAttached,
 } from "./plan.js";
 
-export interface AttachInformers {
-  readonly pods: Informer<Pod>;
-  readonly nodes: Informer<Node>;
-  readonly claims: Informer<PersistentVolumeClaim>;
-  readonly volumes: Informer<PersistentVolume>;
+export interface AttachInformers extends Pick<VolumeInformers, "pods" | "nodes" | "claims" | "volumes"> {
   readonly drivers: Informer<CSIDriver>;
   readonly attachments: Informer<VolumeAttachment>;
 }

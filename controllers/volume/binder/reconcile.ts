@@ -1,12 +1,13 @@
 /** Carries out the binder's plans: syncClaim, syncVolume, reclaiming, and the in-tree provisioner. */
 
-import type { Client, Informer } from "../../../client/client.js";
+import type { Client } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import type { ControllerContext } from "../../../client/controller/types.js";
 import { errorMessage, isAlreadyExists, isNotFound } from "../../../client/errors.js";
 import type { DecisionNotes } from "../../../client/explanations/journal.js";
 import { isPodTerminal } from "../../../client/helpers/pod-util.js";
 import type { PlannedEvent } from "../../runtime/planned-event.js";
+import type { VolumeInformers } from "../api.js";
 import {
   annotation,
   BETA_STORAGE_PROVISIONER,
@@ -21,7 +22,6 @@ import {
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS_BY_CLAIM,
-  type Pod,
   PROVISIONED_BY,
   SELECTED_NODE_ANNOTATION,
   STORAGE_PROVISIONER_ANNOTATION,
@@ -52,12 +52,7 @@ import {
   warningEvent,
 } from "./plan.js";
 
-interface BinderInformers {
-  readonly claims: Informer<PersistentVolumeClaim>;
-  readonly volumes: Informer<PersistentVolume>;
-  readonly classes: Informer<StorageClass>;
-  readonly pods: Informer<Pod>;
-}
+type BinderInformers = Pick<VolumeInformers, "claims" | "volumes" | "classes" | "pods">;
 
 /** Indexes volumes by the key of their claim, or by "" if they have no claimRef. */
 export const VOLUMES_BY_CLAIM = "volume.claimRef";

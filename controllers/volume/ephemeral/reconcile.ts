@@ -7,6 +7,7 @@ import type { PersistentVolumeClaimTemplate } from "../../../api/kinds/schema/ap
 import { withGvk } from "../../../client/api.js";
 import type { Informer, ResourceClient } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
+import { controllerClient } from "../../../client/controller/context.js";
 import type { ControllerContext } from "../../../client/controller/types.js";
 import { errorMessage } from "../../../client/errors.js";
 import {
@@ -27,9 +28,9 @@ export class EphemeralVolumes {
     private readonly pods: Informer<Pod>,
     private readonly claims: Informer<PersistentVolumeClaim>,
   ) {
-    this.client = ctx.client
-      .as("system:serviceaccount:kube-system:ephemeral-volume-controller", "kube-controller-manager")
-      .resource<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
+    this.client = controllerClient(ctx.client, "ephemeral-volume-controller").resource<PersistentVolumeClaim>(
+      PERSISTENT_VOLUME_CLAIMS,
+    );
     this.events = ctx.recorder("ephemeral_volume");
   }
 

@@ -4,6 +4,7 @@
  */
 import type { Informer } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
+import { controllerClient } from "../../../client/controller/context.js";
 import type { ControllerContext } from "../../../client/controller/types.js";
 import { quantityToNumber } from "../amount.js";
 import {
@@ -47,9 +48,7 @@ export class ExpandController {
     private readonly volumes: Informer<PersistentVolume>,
   ) {
     this.events = ctx.recorder("volume_expand");
-    this.writer = createWriter(
-      ctx.client.as("system:serviceaccount:kube-system:expand-controller", "kube-controller-manager"),
-    );
+    this.writer = createWriter(controllerClient(ctx.client, "expand-controller"));
   }
 
   async syncClaim(key: string): Promise<void> {

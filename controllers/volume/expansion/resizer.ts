@@ -2,7 +2,7 @@
  * Simulates the external-resizer sidecar for all drivers: calls the driver as plan.ts decides, and records the progress
  * in the claim and volume. Source: kubernetes-csi/external-resizer pkg/controller.
  */
-import type { Client, Informer } from "../../../client/client.js";
+import type { Client } from "../../../client/client.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { errorMessage } from "../../../client/errors.js";
 import { resizeState } from "../../../client/helpers/claim-resize.js";
@@ -10,17 +10,15 @@ import { isPodTerminal } from "../../../client/helpers/pod-util.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
 import { quantityToNumber } from "../amount.js";
+import type { VolumeInformers } from "../api.js";
 import {
-  type AttributesClass,
   annotation,
   hasAnnotation,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS_BY_CLAIM,
-  type Pod,
   PRE_RESIZE_CAPACITY,
   STORAGE_RESIZER_ANNOTATION,
-  type StorageClass,
   splitKey,
   volumeClass,
   withClaimGvk,
@@ -71,13 +69,7 @@ const resizerOf = (
 type Expander = VolumeDriver & Required<Pick<VolumeDriver, "expand">>;
 const canExpand = (driver: VolumeDriver): driver is Expander => driver.expand !== undefined;
 
-interface ResizerInformers {
-  readonly claims: Informer<PersistentVolumeClaim>;
-  readonly volumes: Informer<PersistentVolume>;
-  readonly pods: Informer<Pod>;
-  readonly classes: Informer<StorageClass>;
-  readonly attributesClasses: Informer<AttributesClass>;
-}
+type ResizerInformers = Pick<VolumeInformers, "claims" | "volumes" | "pods" | "classes" | "attributesClasses">;
 
 interface ResizeAttempt {
   readonly key: string;

@@ -1,11 +1,7 @@
-/**
- * Applies a claim's VolumeAttributesClass parameters to its volume, as the external resizer does. Source:
- * external-resizer pkg/modifycontroller.
- */
-import type { Informer } from "../../../client/client.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
+import type { VolumeInformers } from "../api.js";
 import {
   type AttributesClass,
   keyOf,
@@ -41,11 +37,7 @@ export const shouldEnqueueModify = (claim: PersistentVolumeClaim, old?: Persiste
     requestedAttributesClass(claim) !== requestedAttributesClass(old) ||
     claim.status?.modifyVolumeStatus === undefined);
 
-interface ModifierInformers {
-  readonly claims: Informer<PersistentVolumeClaim>;
-  readonly volumes: Informer<PersistentVolume>;
-  readonly attributesClasses: Informer<AttributesClass>;
-}
+type ModifierInformers = Pick<VolumeInformers, "claims" | "volumes" | "attributesClasses">;
 
 type ModifyingDriver = VolumeDriver & Required<Pick<VolumeDriver, "modify">>;
 const canModify = (driver: VolumeDriver | undefined): driver is ModifyingDriver => driver?.modify !== undefined;

@@ -51,9 +51,7 @@ export class Protection {
     this.volumeNotes = ctx.journal.createNotes("pv-protection-controller", "PersistentVolume");
     this.claimClient = controllerClient(ctx.client, "pvc-protection-controller");
     this.claimWriter = createWriter(this.claimClient);
-    this.volumeWriter = createWriter(
-      ctx.client.as("system:serviceaccount:kube-system:pv-protection-controller", "kube-controller-manager"),
-    );
+    this.volumeWriter = createWriter(controllerClient(ctx.client, "pv-protection-controller"));
   }
 
   async syncClaim(key: string): Promise<void> {

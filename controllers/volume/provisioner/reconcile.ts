@@ -2,13 +2,15 @@
  * Simulates the external provisioners, which create volumes for claims and delete released volumes. Source:
  * sigs.k8s.io/sig-storage-lib-external-provisioner controller (shouldProvision, shouldDelete).
  */
+
+import type { VolumeAttachment } from "../../../client/api.js";
 import type { Client, Informer } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { errorMessage, ignoreErrors, isAlreadyExists, isNotFound } from "../../../client/errors.js";
 import type { DecisionNotes } from "../../../client/explanations/journal.js";
+import type { VolumeInformers } from "../api.js";
 import {
-  type AttributesClass,
   annotation,
   BETA_STORAGE_PROVISIONER,
   claimClass,
@@ -32,7 +34,7 @@ import {
   withoutFinalizer,
   withVolumeGvk,
 } from "../api.js";
-import { BY_VOLUME, type VolumeAttachment } from "../attachdetach/api.js";
+import { BY_VOLUME } from "../attachdetach/api.js";
 import type {
   ContentSource,
   DriverParameters,
@@ -60,12 +62,8 @@ import {
 } from "./source.js";
 import { chooseDriverNode, chooseNode, chooseNodeNearSource } from "./topology.js";
 
-interface ProvisionerInformers {
-  readonly claims: Informer<PersistentVolumeClaim>;
-  readonly volumes: Informer<PersistentVolume>;
-  readonly classes: Informer<StorageClass>;
-  readonly attributesClasses: Informer<AttributesClass>;
-  readonly nodes: Informer<Node>;
+interface ProvisionerInformers
+  extends Pick<VolumeInformers, "claims" | "volumes" | "classes" | "attributesClasses" | "nodes"> {
   /** Omitted if no driver attaches volumes. */
   readonly attachments?: Informer<VolumeAttachment>;
 }

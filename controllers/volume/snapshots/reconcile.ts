@@ -11,10 +11,10 @@ import { say, verbatim } from "../../../client/explanations/phrase.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import type { PlannedEvent } from "../../runtime/planned-event.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
+import type { VolumeInformers } from "../api.js";
 import {
   hasFinalizer,
   PERSISTENT_VOLUME_CLAIMS,
-  type PersistentVolume,
   type PersistentVolumeClaim,
   splitKey,
   withFinalizer,
@@ -33,9 +33,7 @@ import {
 } from "./api.js";
 import { planSnapshot, type SnapshotAction, type SnapshotPlanInput } from "./plan.js";
 
-export interface SnapshotInformers {
-  readonly claims: Informer<PersistentVolumeClaim>;
-  readonly volumes: Informer<PersistentVolume>;
+export interface SnapshotInformers extends Pick<VolumeInformers, "claims" | "volumes"> {
   readonly snapshots: Informer<VolumeSnapshot>;
   readonly contents: Informer<VolumeSnapshotContent>;
   readonly classes: Informer<VolumeSnapshotClass>;

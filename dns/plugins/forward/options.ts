@@ -40,7 +40,7 @@ export interface ForwardOptions {
   readonly expire: number;
   /** The age after which a connection is no longer reused, or 0 for no limit. */
   readonly maxAge: number;
-  /** The maximum number of idle connections, or 0 for no limit. */
+  /** The maximum number of idle connections per protocol, or 0 for no limit. */
   readonly maxIdle: number;
   readonly readTimeout: number;
   /** The maximum number of concurrent queries, or 0 for no limit. */

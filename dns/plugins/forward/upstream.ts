@@ -1,5 +1,6 @@
 import { type DnsReply, readMessage } from "../../../api/dns-wire/read.js";
 import { type Channel, formatHostPort, openTcp, openUdp, type UpstreamAddress } from "./channel.js";
+import type { ForwardOptions } from "./options.js";
 
 export type UpstreamProtocol = "udp" | "tcp";
 
@@ -11,16 +12,7 @@ export interface Upstream {
   stop(): void;
 }
 
-interface UpstreamOptions {
-  /** The response timeout. All durations in these options are in milliseconds. */
-  readonly readTimeout: number;
-  /** An unused channel is closed after this time. */
-  readonly expire: number;
-  /** The maximum age at which a connection is reused, or 0 for no limit. */
-  readonly maxAge: number;
-  /** The maximum number of idle connections per protocol, or 0 for no limit. */
-  readonly maxIdle: number;
-}
+type UpstreamOptions = Pick<ForwardOptions, "readTimeout" | "expire" | "maxAge" | "maxIdle">;
 
 /** Counts the queries that reused an idle connection (hits), and those that had to open one (misses). */
 export interface UpstreamCounters {

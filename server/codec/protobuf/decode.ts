@@ -78,7 +78,7 @@ function skipField(reader: ProtobufCursor, start: number): void {
  * Calls `read` with each field's number and a function that asserts its wire type. Skips the field if `read` returns
  * false.
  */
-function forEachField(reader: ProtobufCursor, message: string, read: ProtobufFieldVisitor): void {
+export function readFields(reader: ProtobufCursor, message: string, read: ProtobufFieldVisitor): void {
   while (reader.pos < reader.end) {
     const tag = readTag(reader);
     checkTag(tag, message);
@@ -127,7 +127,7 @@ function exactInt(value: bigint | string | number): number | bigint {
 }
 
 const SPECIALS: SpecialReader = {
-  readFields: forEachField,
+  readFields: readFields,
   readMessage: (reader, struct, into) => reader.readNested(() => readStruct(reader, struct, into)),
 };
 
@@ -153,7 +153,7 @@ function readValue(reader: ProtobufCursor, type: TypeRef, earlierValue: unknown)
       // A named slice type is a nested message with its items in field 1.
       const items = (earlierValue ?? []) as unknown[];
       reader.readNested(() =>
-        forEachField(reader, "Items", (fieldNumber, expectWireType) => {
+        readFields(reader, "Items", (fieldNumber, expectWireType) => {
           if (fieldNumber !== 1) return false;
           expectWireType(getWireType(type.of), "Items");
           items.push(readValue(reader, type.of, undefined));
@@ -273,6 +273,3 @@ export function decodeMessage(struct: string, bytes: Buffer): DecodedFields {
   withGoErrors(() => readStruct(new ProtobufCursor(bytes), struct, decoded));
   return decoded;
 }
-
-/** Reads the fields of a message that is not in the generated schema. */
-export const readFields = forEachField;

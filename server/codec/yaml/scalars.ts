@@ -3,6 +3,8 @@
  * `parentColumn` is the column of the innermost block collection, or -1. Source: the syntax and errors of
  * go.yaml.in/yaml/v2.
  */
+
+import { C_ESCAPES } from "../../../api/machinery/escapes.js";
 import { BREAKS, COLON, HASH, isBreakOrEnd, TAB } from "./chars.js";
 import { LINE_BREAK, REST_OF_LINE, SPACES, type YamlLexeme, type YamlText } from "./text.js";
 
@@ -78,20 +80,13 @@ const DOUBLE_QUOTED = {
 const NEEDS_DECODING = new RegExp(String.raw`['\\${BREAKS}]`);
 
 const ESCAPES: Readonly<Record<string, string>> = {
+  ...C_ESCAPES,
   0: "\0",
-  a: "\x07",
-  b: "\b",
-  t: "\t",
   "\t": "\t",
-  n: "\n",
-  v: "\v",
-  f: "\f",
-  r: "\r",
   e: "\x1b",
   " ": " ",
   '"': '"',
   "'": "'",
-  "\\": "\\",
   N: "\x85",
   _: "\xa0",
   L: "\u2028",

@@ -15,8 +15,6 @@ export interface ExpiryClock {
 
 interface ExpiryOptions {
   readonly clock: ExpiryClock;
-  /** How long an Event lives after its last write, in milliseconds; default: one hour, as in --event-ttl. */
-  readonly ttlMs?: number;
   /**
    * If at most this many Events exist at startup, they are sorted synchronously, and otherwise in the background.
    * Default: 20,000.
@@ -28,7 +26,8 @@ interface ExpiryOptions {
   onError?(error: unknown): void;
 }
 
-const HOUR = 3_600_000;
+/** How long an Event lives after its last write: the default of --event-ttl. */
+const TTL_MS = 3_600_000;
 
 /** Outdated items are removed from the queue when it is longer than twice the number of Events plus this margin. */
 const CLEANUP_THRESHOLD = 1000;
@@ -57,7 +56,6 @@ export function startEventExpiry(services: Services, options: ExpiryOptions): { 
 
 class EventExpirer {
   private readonly clock: ExpiryClock;
-  private readonly ttlMs: number;
   private readonly prefix: string;
   private readonly startTime: number;
   /** The Events that existed at startup. Undefined until they are sorted. */
@@ -76,7 +74,6 @@ class EventExpirer {
     private readonly options: ExpiryOptions,
   ) {
     this.clock = options.clock;
-    this.ttlMs = options.ttlMs ?? HOUR;
     this.prefix = storagePrefix(kind);
     this.startTime = this.clock.now();
   }
@@ -124,7 +121,7 @@ class EventExpirer {
       prefix,
       afterRevision: startRevision,
       onEvents: (changes) => {
-        const expiresAt = this.clock.now() + this.ttlMs;
+        const expiresAt = this.clock.now() + TTL_MS;
         for (const { type, key, revision } of changes) {
           if (type === "put") newEvents.add({ key, revision, expiresAt });
         }
@@ -143,7 +140,7 @@ class EventExpirer {
     if (!Object.is(expiresAt, DUE_UNKNOWN)) return expiresAt;
     const entry = this.services.store.get(key);
     const lastWriteTime = entry ? Math.min(writtenAt(entry, this.kind), this.startTime) : this.startTime;
-    return lastWriteTime + this.ttlMs;
+    return lastWriteTime + TTL_MS;
   }
 
   private scheduleExpiry(): void {

@@ -1,3 +1,4 @@
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import { SystemError } from "../../errors.js";
 import { executable, file, folder } from "../../files/layer.js";
 import type { Process, Program } from "../../kernel/program.js";
@@ -74,23 +75,6 @@ function createHandler(setup: HttpdSetup, listener: HttpdListener, version: stri
   };
 }
 
-/** Starts a listener, and returns the function that closes it. Returns the error if the port cannot be bound. */
-function tryListen(
-  process: Process,
-  setup: HttpdSetup,
-  listener: HttpdListener,
-  version: string,
-): (() => void) | SystemError {
-  try {
-    const handler = createHandler(setup, listener, version);
-    const { port, hosts, identity } = listener;
-    return serveHttp(process, port, handler, { identity, allowsPlaintext: true, hosts });
-  } catch (error) {
-    if (error instanceof SystemError) return error;
-    throw error;
-  }
-}
-
 /** Serves requests until a signal stops the server. Returns the exit code. */
 async function runServer(process: Process, setup: HttpdSetup, version: string, isAlpine: boolean): Promise<number> {
   const logLine = (module: string, text: string, level = "notice"): Promise<void> =>
@@ -103,9 +87,12 @@ async function runServer(process: Process, setup: HttpdSetup, version: string, i
   const closeFunctions: (() => void)[] = [];
   try {
     for (const listener of setup.listeners) {
-      const close = tryListen(process, setup, listener, version);
+      const { port, hosts, identity } = listener;
+      const handler = createHandler(setup, listener, version);
+      const options = { identity, allowsPlaintext: true, hosts };
+      const close = resultOrError(SystemError, () => serveHttp(process, port, handler, options));
       if (close instanceof SystemError)
-        return await writeAndReturn(process.stderr, formatBindError(close, listener.port, isAlpine), 1);
+        return await writeAndReturn(process.stderr, formatBindError(close, port, isAlpine), 1);
       closeFunctions.push(close);
     }
 

@@ -35,7 +35,7 @@ export const TIMED_OUT = Symbol("timed out");
  * Waits for the next chunk, or for what `startAlternative` delivers. If the process ends first, cancels the read, so
  * that the bytes go to the next reader, such as the shell after ^C.
  */
-async function waitForChunk<T = never>(
+export async function readNextChunk<T = never>(
   process: Process,
   source: ByteSource,
   startAlternative?: (deliver: (value: T) => void) => () => void,
@@ -66,15 +66,12 @@ async function waitForChunk<T = never>(
   }
 }
 
-export const readNextChunk = (process: Process, source: ByteSource): Promise<Uint8Array | undefined> =>
-  waitForChunk(process, source);
-
 export const readChunkWithin = (
   process: Process,
   source: ByteSource,
   ms: number,
 ): Promise<Uint8Array | undefined | typeof TIMED_OUT> =>
-  waitForChunk<typeof TIMED_OUT>(process, source, (deliver) => process.after(ms, () => deliver(TIMED_OUT)));
+  readNextChunk<typeof TIMED_OUT>(process, source, (deliver) => process.after(ms, () => deliver(TIMED_OUT)));
 
 /** Adapts a byte source to a program's input. */
 export const toProgramInput = (process: Process, source: ByteSource): ProgramInput => ({

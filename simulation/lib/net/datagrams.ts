@@ -1,18 +1,14 @@
 /** A connected UDP socket as a stream. */
 import { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
+import type { NetworkAddress } from "../../kernel/attempts.js";
 import type { Datagrams } from "../../kernel/network/stack.js";
 import type { Process } from "../../kernel/program.js";
 
 const ANY_FREE_PORT = 0;
 
-interface UdpPeer {
-  readonly address: string;
-  readonly port: number;
-}
-
 /** Wraps a UDP socket as a stream in which each read or write is one datagram. */
-function streamTo(peer: UdpPeer, getSocket: () => Datagrams): Duplex {
+function streamTo(peer: NetworkAddress, getSocket: () => Datagrams): Duplex {
   const stream: Duplex = new Duplex({
     read() {},
     write(message: Uint8Array, _encoding, done) {
@@ -41,7 +37,7 @@ export function connectUdp({ machine }: Process, address: string, port: number):
 /** Waits for the first message to a port, and returns a stream to its sender. Throws SystemError EADDRINUSE. */
 export function acceptUdp(process: Process, port: number): Promise<Duplex> {
   let stream: Duplex | undefined;
-  let peer: UdpPeer | undefined;
+  let peer: NetworkAddress | undefined;
   return process.until(
     new Promise((resolve) => {
       const socket = process.machine.network.bind(port, (message, from) => {

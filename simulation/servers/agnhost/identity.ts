@@ -1,4 +1,6 @@
 /** The TLS certificates of agnhost's servers. Source: Go's crypto/tls LoadX509KeyPair. */
+
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import { ProcessEnded, SystemError } from "../../errors.js";
 import { createTlsAcceptor, type TlsIdentity } from "../../kernel/network/secure.js";
 import type { Process } from "../../kernel/program.js";
@@ -27,12 +29,9 @@ export async function loadTlsIdentity(
   sourceLocation: string,
 ): Promise<TlsIdentity | undefined> {
   const read = (path: string): Uint8Array => {
-    try {
-      return process.files.read(path);
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      throw new Error(`open ${path}: ${error.message.toLowerCase()}`);
-    }
+    const text = resultOrError(SystemError, () => process.files.read(path));
+    if (text instanceof SystemError) throw new Error(`open ${path}: ${text.message.toLowerCase()}`);
+    return text;
   };
   try {
     const identity = { cert: read(flags["tls-cert-file"]), key: read(flags["tls-private-key-file"]) };

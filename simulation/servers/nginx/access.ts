@@ -2,6 +2,7 @@
 import { posix } from "node:path";
 import { fromHeaderBytes } from "../../../api/http/headers.js";
 import { tryParseAddress } from "../../../api/machinery/addresses.js";
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import { SystemError } from "../../errors.js";
 import { basicCredentials, findPasswordHash, isInRange, matchesHash } from "../web/access.js";
 import { refuseRequest } from "../web/refusal.js";
@@ -47,13 +48,9 @@ function authenticate(context: NginxRequest): NginxResponse | "granted" | undefi
 
   const { user, password } = credentials;
   const path = posix.resolve(context.configFolder, expandVariables(file, context));
-  let hash: string | undefined;
-  try {
-    hash = findPasswordHash(context.files.read(path), user);
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    return logFailure(context, error.code === "ENOENT" ? 403 : 500, `open() "${path}" failed ${formatErrno(error)}`);
-  }
+  const hash = resultOrError(SystemError, () => findPasswordHash(context.files.read(path), user));
+  if (hash instanceof SystemError)
+    return logFailure(context, hash.code === "ENOENT" ? 403 : 500, `open() "${path}" failed ${formatErrno(hash)}`);
   if (hash?.startsWith("{PLAIN}") ? hash === `{PLAIN}${password}` : hash !== undefined && matchesHash(password, hash))
     return "granted";
   const problem = hash === undefined ? ` was not found in "${path}"` : ": password mismatch";

@@ -1,5 +1,6 @@
 /** Serves files and folders: `root`, `alias`, `try_files`, `index` and `autoindex`. */
 import { toHeaderBytes } from "../../../api/http/headers.js";
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import { percentEncode } from "../../../api/machinery/url.js";
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
@@ -62,12 +63,7 @@ export function tryFiles(context: NginxRequest, { args }: NginxDirective): Locat
 }
 
 function statOrError(files: ProcessFiles, path: string): Stat | SystemError {
-  try {
-    return files.stat(path);
-  } catch (error) {
-    if (error instanceof SystemError) return error;
-    throw error;
-  }
+  return resultOrError(SystemError, () => files.stat(path));
 }
 
 export function serveStatic(context: NginxRequest): LocationResult {

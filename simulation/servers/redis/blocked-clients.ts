@@ -2,6 +2,7 @@
  * Tracks Redis clients that are blocked in a command, for example until a list has an item or until replicas catch up.
  */
 
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import type { Process } from "../../kernel/program.js";
 import { NULL_ARRAY, RedisError, type RedisReply } from "./protocol.js";
 import type { RedisSession } from "./session.js";
@@ -15,12 +16,7 @@ interface BlockedClient {
 
 /** An error is the reply to the waiting client, not to the one whose command has woken it. */
 function retry(waiter: BlockedClient): RedisReply | undefined {
-  try {
-    return waiter.session.isClosed ? null : waiter.attempt();
-  } catch (error) {
-    if (error instanceof RedisError) return error;
-    throw error;
-  }
+  return resultOrError(RedisError, () => (waiter.session.isClosed ? null : waiter.attempt()));
 }
 
 export class BlockedClients {

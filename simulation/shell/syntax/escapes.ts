@@ -1,18 +1,8 @@
+import { C_ESCAPES } from "../../../api/machinery/escapes.js";
 import { byteText, mergeEscapedBytes } from "../../lib/text/encoding.js";
 import type { Dialect } from "./dialect.js";
 
-const SIMPLE: Readonly<Record<string, string>> = {
-  a: "\x07",
-  b: "\b",
-  e: "\x1b",
-  E: "\x1b",
-  f: "\f",
-  n: "\n",
-  r: "\r",
-  t: "\t",
-  v: "\v",
-  "\\": "\\",
-};
+const SIMPLE: Readonly<Record<string, string>> = { ...C_ESCAPES, e: "\x1b", E: "\x1b" };
 
 /**
  * Matches an escape, and captures the digits of `\x`, `\u`, `\U` or an octal escape, or else the character. `\c` has no

@@ -5,12 +5,13 @@ import { silentLog } from "../../../client/controller/context.js";
 import { createClient, createInformers, type Informers } from "../../../client/index.js";
 import { LEASES, type NodeLease } from "../../../kubelet/node/lease.js";
 import { STOPPED_ANNOTATION } from "../../../kubelet/node/status.js";
-import { type Sharing, shareByLeases } from "../../../kubelet/sharding/index.js";
+import { shareByLeases } from "../../../kubelet/sharding/index.js";
+import type { RepeatingWork } from "../../../kubelet/sharding/repeating.js";
 import { createPipeline, type TestPipeline } from "../../server/pipeline/test-pipeline.js";
 
 interface Member {
   readonly runs: Set<string>;
-  readonly sharing: Sharing;
+  readonly sharing: RepeatingWork;
   /** Ends it like `kill -9`. */
   kill(): void;
 }

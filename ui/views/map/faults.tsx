@@ -17,9 +17,10 @@ const MAX_LISTED = 3;
 export const faultText = (fault: FaultModel, reason: ShownReason | undefined, { faults }: Texts): string =>
   fault.category ? faults[fault.category] : kubeletMessage(fault, reason?.short);
 
-interface FaultsProps {
+export interface FaultsProps {
   readonly model: ViewModel;
   readonly waitReasons: ReadonlyMap<string, ShownReason>;
+  /** Whether there are several namespaces, even if a filter leaves only one. */
   readonly showsNamespaces: boolean;
   readonly texts: Texts;
 }

@@ -15,11 +15,10 @@ import { narrowBand } from "../../model/map/stacked.js";
 import { problemTextOf } from "../../model/problems.js";
 import { relatedTo } from "../../model/related.js";
 import { describeAccess } from "../../model/services.js";
-import type { ViewModel } from "../../model/view-model.js";
-import type { ShownReason } from "../../model/wait-reasons.js";
 import type { Texts } from "../../texts/index.js";
 import { RelatedKeys } from "../object-button.js";
 import { Cards } from "./cards.js";
+import type { FaultsProps } from "./faults.js";
 import { Faults } from "./faults.js";
 import { fitBand, onWidthChange } from "./fit.js";
 import { WorkloadGroup } from "./group.js";
@@ -210,14 +209,9 @@ function NamespaceSection({
  */
 const MAX_OBJECTS_FOR_HOVER = 3000;
 
-interface MapProps {
-  readonly model: ViewModel;
-  readonly waitReasons: ReadonlyMap<string, ShownReason>;
-  /** Whether there are several namespaces, even if a filter leaves only one. */
-  readonly showsNamespaces: boolean;
+interface MapProps extends FaultsProps {
   /** The header names this namespace, so the map need not. */
   readonly selectedNamespace?: string;
-  readonly texts: Texts;
 }
 
 /** Tracks the object under the pointer, to highlight its related objects. */

@@ -4,6 +4,7 @@
  */
 import { PER_CALL_COST_LIMIT } from "../../../cel/evaluate/program.js";
 import { byteLength } from "../../../machinery/names.js";
+import { resultOrError } from "../../../machinery/unless-throws.js";
 import { withWorkLimit } from "../../../machinery/work.js";
 import type { ValidatingAdmissionPolicySpec, Validation } from "../../schema/api/admissionregistration.v1.js";
 import { MatchConditions } from "../conditions.js";
@@ -151,12 +152,9 @@ export class PolicyValidator {
     if (!this.#rules.some((_, i) => mustEvaluate(i))) return [];
 
     const round = this.#expressions.startRound(scope, budget);
-    try {
-      return this.#rules.map(({ message }, i) => (message && mustEvaluate(i) ? round.evaluate(message) : undefined));
-    } catch (error) {
-      if (error instanceof OutOfBudget) return error;
-      throw error;
-    }
+    return resultOrError(OutOfBudget, () =>
+      this.#rules.map(({ message }, i) => (message && mustEvaluate(i) ? round.evaluate(message) : undefined)),
+    );
   }
 
   #annotate(scope: ExpressionScope): PolicyResult {

@@ -1,19 +1,7 @@
-/** ValidatingWebhookConfiguration. Source: pkg/registry/admissionregistration/validatingwebhookconfiguration. */
-import type { Kind } from "../../kind.js";
 import type { ValidatingWebhookConfiguration } from "../../schema/api/admissionregistration.v1.js";
-import { defaultWebhooks } from "../defaults.js";
-import { admissionKind } from "../policy.js";
-import { webhookPrinter } from "../printers.js";
-import { webhookWarnings } from "../virtual-resources.js";
-import { validateWebhooks, validateWebhooksUpdate } from "../webhooks.js";
+import { webhookConfigurationKind } from "../webhooks.js";
 
-const IS_MUTATING = false;
-
-export const validatingWebhookConfiguration: Kind<ValidatingWebhookConfiguration> = {
-  ...admissionKind("ValidatingWebhookConfiguration"),
-  defaults: (object) => defaultWebhooks(object, IS_MUTATING),
-  validate: (object) => validateWebhooks(object, IS_MUTATING),
-  validateUpdate: (object, old) => validateWebhooksUpdate(object, old, IS_MUTATING),
-  printer: webhookPrinter,
-  warnings: webhookWarnings,
-};
+export const validatingWebhookConfiguration = webhookConfigurationKind<ValidatingWebhookConfiguration>(
+  "ValidatingWebhookConfiguration",
+  false,
+);

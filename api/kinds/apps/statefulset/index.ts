@@ -5,11 +5,11 @@ import { builtInKind } from "../../builtin.js";
 import { createSpecChangedHook } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import type { StatefulSet } from "../../schema/api/apps.v1.js";
-import { statusView } from "../../status.js";
+import { keepStatus, statusView } from "../../status.js";
 import { workloadScale } from "../scale.js";
 import { defaultStatefulSet } from "./defaults.js";
 import { statefulSetPrinter } from "./printer.js";
-import { prepareForCreate, prepareForUpdate, warnings } from "./strategy.js";
+import { prepareForCreate, warnings } from "./strategy.js";
 import { validateStatefulSet, validateStatefulSetStatusUpdate, validateStatefulSetUpdate } from "./validate.js";
 
 export const statefulSet: Kind<StatefulSet> = {
@@ -20,7 +20,7 @@ export const statefulSet: Kind<StatefulSet> = {
   defaults: defaultStatefulSet,
   validateName: nameIsDNSLabel,
   prepareForCreate,
-  prepareForUpdate,
+  prepareForUpdate: keepStatus,
   validate: validateStatefulSet,
   validateUpdate: validateStatefulSetUpdate,
   warnings,

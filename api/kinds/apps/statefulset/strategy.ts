@@ -2,15 +2,10 @@
 
 import { claimSpecWarnings, podTemplateWarnings } from "../../core/pod/warnings.js";
 import type { StatefulSet } from "../../schema/api/apps.v1.js";
-import { keepStatus } from "../../status.js";
 
 export function prepareForCreate(object: StatefulSet): void {
   object.metadata.generation = 1;
   object.status = { replicas: 0, availableReplicas: 0 };
-}
-
-export function prepareForUpdate(object: StatefulSet, old: StatefulSet): void {
-  keepStatus(object, old);
 }
 
 /** Returns the warnings for a create, or for an update if `old` is given. */

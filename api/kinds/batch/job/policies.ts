@@ -16,6 +16,7 @@ import {
   tooMany,
 } from "../../../machinery/field.js";
 import { flagDuplicates } from "../../../machinery/lists.js";
+import { resultOrError } from "../../../machinery/unless-throws.js";
 import type {
   JobSpec,
   PodFailurePolicyOnExitCodesRequirement,
@@ -126,12 +127,9 @@ function readSucceededIndexes(
 ): { errors: FieldError[]; limit: number } {
   if (!isPresent(text)) return { errors: [], limit: Infinity };
   const errors = text.length > MAX_INDEXES_LENGTH ? [tooLong(path, MAX_INDEXES_LENGTH)] : [];
-  try {
-    return { errors, limit: countIndexes(text, completions) };
-  } catch (error) {
-    if (!(error instanceof IndexesError)) throw error;
-    return { errors: [...errors, invalid(path, text, `error parsing succeededIndexes: ${error.message}`)], limit: 0 };
-  }
+  const limit = resultOrError(IndexesError, () => countIndexes(text, completions));
+  if (typeof limit === "number") return { errors, limit };
+  return { errors: [...errors, invalid(path, text, `error parsing succeededIndexes: ${limit.message}`)], limit: 0 };
 }
 
 function validateSuccessCriterion(

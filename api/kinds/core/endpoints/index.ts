@@ -31,7 +31,7 @@ const subsetsOf = (object: Endpoints): EndpointSubset[] => object.subsets ?? [];
 
 function checkAddress({ ip, hostname, nodeName }: EndpointAddress, report: FieldReport): void {
   const ipPath = report.path("ip");
-  report.add(isValidIPForLegacyField(ipPath, ip ?? "", true));
+  report.add(isValidIPForLegacyField(ipPath, ip ?? ""));
   if (hostname) report.checkFormat("hostname", hostname, isDNS1123Label);
   report.checkFormat("nodeName", nodeName, isDNS1123Subdomain);
   report.add(validateEndpointIP(ip ?? "", ipPath));

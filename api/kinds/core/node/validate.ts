@@ -71,7 +71,7 @@ export function validateNode(object: Node): FieldError[] {
 
 function validatePodCIDRs(cidrs: string[]): FieldError[] {
   const path = "spec.podCIDRs";
-  const errors = cidrs.flatMap((cidr, i) => isValidCIDRForLegacyField(`${path}[${i}]`, cidr, true));
+  const errors = cidrs.flatMap((cidr, i) => isValidCIDRForLegacyField(`${path}[${i}]`, cidr));
   if (cidrs.length < 2) return errors;
 
   const malformed = cidrs.findIndex((cidr) => !parseCIDRSloppy(cidr));

@@ -182,13 +182,17 @@ export const showInternal = (type: string, value: unknown, release?: Release): P
 export const internalDiff = (type: string, old: unknown, value: unknown, release?: Release): string =>
   unifiedDiff(goJson(toGoValue(type, old, release), " "), goJson(toGoValue(type, value, release), " "));
 
-function equal(type: string, a: unknown, b: unknown): boolean {
+/**
+ * Compares values like apiequality.Semantic.DeepEqual. Missing and empty collections are equal, quantities compare by
+ * value, and nil differs from a set pointer. `type` is a Go type, such as `[]Container` or `*Affinity`.
+ */
+export function internalEqual(type: string, a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (isListType(type)) return listsEqual(elementTypeOf(type), asList(a), asList(b));
   if (isMapType(type)) return mapsEqual(elementTypeOf(type), asStruct(a), asStruct(b));
   if (isPointerType(type)) {
     if (isNil(a) || isNil(b)) return isNil(a) && isNil(b);
-    return equal(pointeeTypeOf(type), a, b);
+    return internalEqual(pointeeTypeOf(type), a, b);
   }
   if (type === "q") return compareQuantity(String(a ?? 0), String(b ?? 0)) === 0;
   if (type === "j" || type === "r") return goJson(toGoValue(type, a)) === goJson(toGoValue(type, b));
@@ -200,7 +204,7 @@ function equal(type: string, a: unknown, b: unknown): boolean {
 function listsEqual(itemType: string, left: readonly unknown[], right: readonly unknown[]): boolean {
   if (left.length !== right.length) return false;
   for (let i = 0; i < left.length; i++) {
-    if (!equal(itemType, left[i], right[i])) return false;
+    if (!internalEqual(itemType, left[i], right[i])) return false;
   }
   return true;
 }
@@ -208,7 +212,7 @@ function listsEqual(itemType: string, left: readonly unknown[], right: readonly 
 function mapsEqual(valueType: string, left: InternalValues, right: InternalValues): boolean {
   const keys = Object.keys(left);
   if (keys.length !== Object.keys(right).length) return false;
-  return keys.every((key) => Object.hasOwn(right, key) && equal(valueType, left[key], right[key]));
+  return keys.every((key) => Object.hasOwn(right, key) && internalEqual(valueType, left[key], right[key]));
 }
 
 function structsEqual(type: string, left: InternalValues, right: InternalValues): boolean {
@@ -229,19 +233,13 @@ function structsEqual(type: string, left: InternalValues, right: InternalValues)
 
 /** Whether a field differs. Fields that the Go type lacks are ignored. */
 const differs = (type: string | undefined, a: unknown, b: unknown): boolean =>
-  a !== b && type !== undefined && type !== "" && !equal(type, a, b);
-
-/**
- * Compares values like apiequality.Semantic.DeepEqual. Missing and empty collections are equal, quantities compare by
- * value, and nil differs from a set pointer. `type` is a Go type, such as `[]Container` or `*Affinity`.
- */
-export const internalEqual = (type: string, a: unknown, b: unknown): boolean => equal(type, a, b);
+  a !== b && type !== undefined && type !== "" && !internalEqual(type, a, b);
 
 /** Creates a `generation` hook that reports whether the spec changed semantically. `type` is the spec's Go type. */
 export const createSpecChangedHook =
   (type: string) =>
   (object: SpecAndStatus, old: SpecAndStatus): boolean =>
-    !equal(type, object.spec, old.spec);
+    !internalEqual(type, object.spec, old.spec);
 
 /** The type code of a `map[string]string`. See `InternalField.type`. */
 export const STRING_MAP = "{}s";

@@ -96,7 +96,7 @@ function validateDNSConfig(config: PodDNSConfig | undefined, policy: string | un
     if (size > max) report.invalid(field, config[field], `must not have more than ${max} ${unit}`);
   };
   checkSize("nameservers", nameservers.length, 3, "nameservers");
-  report.each("nameservers", nameservers, (ip, item) => item.add(isValidIPForLegacyField(item.path(), ip, true)));
+  report.each("nameservers", nameservers, (ip, item) => item.add(isValidIPForLegacyField(item.path(), ip)));
   checkSize("searches", searches.length, 32, "search paths");
   checkSize("searches", byteLength(searches.join(" ")), 2048, "characters (including spaces) in the search list");
   report.each("searches", searches, (domain, item) => {
@@ -144,7 +144,7 @@ function validateActiveDeadline(seconds: number | undefined, path: string): Fiel
 
 const validateHostAliases = (aliases: PodSpec["hostAliases"], path: string): FieldError[] =>
   (aliases ?? []).flatMap((alias, i) => [
-    ...isValidIPForLegacyField(`${path}[${i}].ip`, alias.ip ?? "", true),
+    ...isValidIPForLegacyField(`${path}[${i}].ip`, alias.ip ?? ""),
     ...(alias.hostnames ?? []).flatMap((host, j) => validateDNS1123Subdomain(host, `${path}[${i}].hostnames[${j}]`)),
   ]);
 

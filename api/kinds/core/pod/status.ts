@@ -119,7 +119,7 @@ function validateIPs(
   const addresses = ips.map(({ ip }) => ip ?? "");
   const stored = old?.map(({ ip }) => ip ?? "");
   const errors = addresses.flatMap((ip, i) =>
-    stored && contains(stored, ip) ? [] : isValidIPForLegacyField(`${path}[${i}]`, ip, true),
+    stored && contains(stored, ip) ? [] : isValidIPForLegacyField(`${path}[${i}]`, ip),
   );
   if (addresses.length < 2) return errors;
 

@@ -62,7 +62,7 @@ export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialS
 
   const formatErrors = errorsOfItems("spec.clusterIPs", ips, (ip, item, i) => {
     if (i === 0 && ip === "None") item.add(invalid("spec.clusterIPs", ips, "'None' must be the first and only value"));
-    else item.add(isValidIPForLegacyField(item.path(), ip, true, old?.clusterIPs));
+    else item.add(isValidIPForLegacyField(item.path(), ip, old?.clusterIPs));
   });
   report.add(formatErrors);
   if (ips.length > 2) list.invalid("", ips, "may only hold up to 2 values");

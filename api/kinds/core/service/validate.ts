@@ -108,7 +108,7 @@ const checkSessionAffinity: ServiceAspectCheck = ({ spec }, report) => {
 
 const checkExternalIPs: ServiceAspectCheck = ({ spec }, report, old) => {
   report.each("externalIPs", spec.externalIPs, (ip, item) => {
-    const formatErrors = isValidIPForLegacyField(item.path(), ip, true, old?.spec?.externalIPs);
+    const formatErrors = isValidIPForLegacyField(item.path(), ip, old?.spec?.externalIPs);
     item.add(formatErrors.length > 0 ? formatErrors : validateEndpointIP(ip, item.path()));
   });
 };
@@ -140,7 +140,7 @@ const checkSourceRanges: ServiceAspectCheck = ({ spec }, report, old) => {
   if (!isLoadBalancer(spec)) list.forbidden("", ONLY_LOAD_BALANCER);
   const stored = old?.spec?.loadBalancerSourceRanges?.map((range) => range.trim());
   list.each("", spec.loadBalancerSourceRanges, (range, item) =>
-    item.add(isValidCIDRForLegacyField(item.path(), range.trim(), true, stored)),
+    item.add(isValidCIDRForLegacyField(item.path(), range.trim(), stored)),
   );
 };
 
@@ -151,7 +151,7 @@ const checkSourceRangesAnnotation: ServiceAspectCheck = ({ metadata, spec }, rep
   const path = `metadata.annotations[${SOURCE_RANGES}]`;
   if (!isLoadBalancer(spec)) report.add(forbidden(path, ONLY_LOAD_BALANCER));
   if (text.trim() === "" || text === old?.metadata.annotations?.[SOURCE_RANGES]) return;
-  for (const range of text.split(",")) report.add(isValidCIDRForLegacyField(path, range.trim(), true));
+  for (const range of text.split(",")) report.add(isValidCIDRForLegacyField(path, range.trim()));
 };
 
 const checkNodePortAllocation: ServiceAspectCheck = ({ spec }, report) => {
@@ -236,7 +236,7 @@ function checkIngress(
   report: FieldReport,
 ): void {
   if (ip) {
-    report.add(isValidIPForLegacyField(report.path("ip"), ip, true, storedIPs));
+    report.add(isValidIPForLegacyField(report.path("ip"), ip, storedIPs));
     if (ipMode == null) report.required("ipMode", "must be specified when `ip` is set");
     report.checkEnum("ipMode", ipMode, IP_MODES);
   } else if (ipMode != null) {

@@ -38,7 +38,7 @@ const MAX_HINTS = 8;
 /** The syntax of each address type, and the test of an IP's family. */
 const ADDRESS_RULES = new Map<string, { syntax: typeof isValidIP; isOfFamily?: (address: string) => boolean }>([
   ["FQDN", { syntax: isFullyQualifiedDomainName }],
-  ["IPv4", { syntax: (path, address) => isValidIPForLegacyField(path, address, true), isOfFamily: isIPv4String }],
+  ["IPv4", { syntax: (path, address) => isValidIPForLegacyField(path, address), isOfFamily: isIPv4String }],
   ["IPv6", { syntax: isValidIP, isOfFamily: isIPv6String }],
 ]);
 

@@ -147,7 +147,7 @@ function validateLoadBalancerAddress(
   oldIPs: readonly string[],
 ): FieldError[] {
   const errors: FieldError[] = [];
-  if (ip) errors.push(...isValidIPForLegacyField(`${path}.ip`, ip, true, oldIPs));
+  if (ip) errors.push(...isValidIPForLegacyField(`${path}.ip`, ip, oldIPs));
   if (hostname) {
     errors.push(...validateDNS1123Subdomain(hostname, `${path}.hostname`));
     if (parseIPSloppy(hostname))

@@ -71,7 +71,7 @@ function validateIPBlock(
 ): FieldError[] {
   if (!cidr) return [required(`${field}.cidr`)];
   const validateRange = (text: string, path: string, within?: ParsedCIDR): FieldError[] => {
-    const errors = isValidCIDRForLegacyField(path, text, true, storedCidrs);
+    const errors = isValidCIDRForLegacyField(path, text, storedCidrs);
     const range = within && parseCIDRSloppy(text);
     if (!range || isStrictSubnet(range, within)) return errors;
     return [...errors, invalid(path, text, "must be a strict subset of `cidr`")];

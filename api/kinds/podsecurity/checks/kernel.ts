@@ -27,9 +27,13 @@ const SAFE_SYSCTLS: readonly { readonly since: number; readonly names: readonly 
   { since: 37, names: ["net.ipv4.tcp_slow_start_after_idle", "net.ipv4.tcp_notsent_lowat"] },
 ];
 
+/** Lists the sysctls that a Kubernetes minor version considers safe. */
+export const safeSysctls = (version: number): string[] =>
+  SAFE_SYSCTLS.flatMap(({ since, names }) => (since <= version ? names : []));
+
 /** Returns the sysctl check for a Kubernetes minor version. */
 export function sysctls(version: number): PodSecurityCheck {
-  const allowed = SAFE_SYSCTLS.flatMap(({ since, names }) => (since <= version ? names : []));
+  const allowed = safeSysctls(version);
   return ({ spec }) => {
     const violating = (spec.securityContext?.sysctls ?? [])
       .map(({ name }) => name ?? "")

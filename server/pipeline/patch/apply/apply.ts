@@ -49,10 +49,6 @@ export interface ApplyContext extends WriteContext {
 export interface ServerSideApplyResult {
   /** The merged object, before defaulting, admission and validation. */
   readonly object: ApiObject;
-  /**
-   * Whether `object` differs from the live object, including ownership but ignoring the timestamps in managedFields.
-   */
-  readonly changed: boolean;
   /** Whether the configuration changed the value of a field. */
   readonly isChanged: boolean;
 }
@@ -243,15 +239,7 @@ function buildApplyResult(
   object = withManagedFields(object, entries);
   if (context.manager === "kubectl" && object.metadata.annotations?.[LAST_APPLIED])
     object = withLastApplied(object, context.patchObject);
-  const changed = result !== undefined || !equalIgnoringTimestamps(liveEntries, entries) || !context.live;
-  return { object, changed, isChanged: result !== undefined };
-}
-
-function equalIgnoringTimestamps(a: readonly object[] | undefined, b: readonly object[] | undefined): boolean {
-  if (a === b) return true;
-  const textWithoutTimes = (list: readonly object[] | undefined) =>
-    stringify(withSortedKeys((list ?? []).map((entry) => ({ ...entry, time: undefined }))));
-  return textWithoutTimes(a) === textWithoutTimes(b);
+  return { object, isChanged: result !== undefined };
 }
 
 /**

@@ -1,4 +1,6 @@
 /** The formats of GNU's `-printf` and `-ls`. */
+
+import { C_ESCAPES } from "../../../../api/machinery/escapes.js";
 import type { Stat } from "../../../files/node.js";
 import { lookUpName, readGroups, readUsers } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
@@ -11,17 +13,7 @@ import type { FindEntry } from "./tests.js";
 
 const HALF_A_YEAR_MS = (3600 * 24 * 365 * 1000) / 2;
 const TYPE_LETTERS: Readonly<Record<Stat["kind"], string>> = { file: "f", directory: "d", link: "l" };
-const ESCAPES: Readonly<Record<string, string>> = {
-  a: "\x07",
-  b: "\b",
-  f: "\f",
-  n: "\n",
-  r: "\r",
-  t: "\t",
-  v: "\v",
-  "0": "\0",
-  "\\": "\\",
-};
+const ESCAPES: Readonly<Record<string, string>> = { ...C_ESCAPES, "0": "\0" };
 
 const kibibytesUsed = ({ kind, size }: Stat): number => (kind === "link" ? 0 : roundUpToBlocks(size) / 1024);
 /** Formats a time as seconds with ten decimal places. */

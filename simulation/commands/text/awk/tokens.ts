@@ -1,4 +1,6 @@
 /** The lexer for awk programs. */
+
+import { C_ESCAPES } from "../../../../api/machinery/escapes.js";
 import { CommandError } from "../../../lib/command-line/options.js";
 import { TextScanner } from "../scanner.js";
 
@@ -19,18 +21,7 @@ const KEYWORDS = new Set(
 const PUNCTUATION = /&&|\|\||\+\+|--|\*\*=|\*\*|[-+*/%^!=<>]=|>>|!~|[-+*/%^!=<>{}()[\];,?:~$|]/y;
 /** Matches a hexadecimal integer, or a decimal number with an optional exponent. */
 const NUMBER = /0[xX][0-9a-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?/y;
-const ESCAPES: Readonly<Record<string, string>> = {
-  n: "\n",
-  t: "\t",
-  r: "\r",
-  f: "\f",
-  v: "\v",
-  a: "\x07",
-  b: "\b",
-  "\\": "\\",
-  '"': '"',
-  "/": "/",
-};
+const ESCAPES: Readonly<Record<string, string>> = { ...C_ESCAPES, '"': '"', "/": "/" };
 
 /**
  * Decodes escape sequences. Unknown escapes keep their backslash, because the string may be used as a regular

@@ -1,3 +1,4 @@
+import { resultOrError } from "../../../../api/machinery/unless-throws.js";
 import { SystemError, WriteError } from "../../../errors.js";
 import { mayChangeOwners } from "../../../files/capabilities.js";
 import { isGnu } from "../../../files/users.js";
@@ -68,13 +69,9 @@ async function editInPlace(
 
   const { mode, uid, gid } = files.stat(path);
   const temporary = `${path}${process.pid.toString(36).padStart(6, "X")}`;
-  let output: ReturnType<typeof openOutputFile>;
-  try {
-    output = openOutputFile(process, temporary);
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    throw new CommandError(`can't create temp file '${path}XXXXXX': ${error.message}`);
-  }
+  const output = resultOrError(SystemError, () => openOutputFile(process, temporary));
+  if (output instanceof SystemError)
+    throw new CommandError(`can't create temp file '${path}XXXXXX': ${output.message}`);
 
   try {
     files.setMode(temporary, mode);

@@ -1,3 +1,4 @@
+import { C_ESCAPE_SEQUENCES } from "../../../../api/machinery/escapes.js";
 import { isYieldDue, type Pausable } from "../../../../api/machinery/work.js";
 import type { Process, ProgramOutput } from "../../../kernel/program.js";
 import { TextBuilder } from "../../../lib/io/builder.js";
@@ -67,24 +68,14 @@ export class SedFiles {
   }
 }
 
-const ESCAPES: Readonly<Record<string, string>> = {
-  "\\": "\\\\",
-  "\n": "\\n",
-  "\t": "\\t",
-  "\r": "\\r",
-  "\f": "\\f",
-  "\v": "\\v",
-  "\x07": "\\a",
-  "\b": "\\b",
-};
-
 /** `l`: makes all characters visible, in lines of 70 characters. */
 export function* formatUnambiguous(text: string): Pausable<string> {
   const result = new TextBuilder();
   let width = 0;
   for (const char of text) {
     const visible =
-      ESCAPES[char] ?? (/[ -~]/.test(char) ? char : `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`);
+      C_ESCAPE_SEQUENCES.get(char) ??
+      (/[ -~]/.test(char) ? char : `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`);
     if (width + visible.length > 69) {
       result.add("\\\n");
       width = 0;

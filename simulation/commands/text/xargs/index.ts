@@ -1,3 +1,4 @@
+import { resultOrError } from "../../../../api/machinery/unless-throws.js";
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../kernel/program.js";
 import { DEV_NULL } from "../../../kernel/streams/descriptor.js";
@@ -37,13 +38,10 @@ class Xargs {
     if (options.has("p") && !(await this.confirm())) return;
 
     const descriptors = new Map(process.descriptors).set(0, DEV_NULL);
-    let exited: Promise<number>;
-    try {
-      exited = process.run({ args, descriptors }).exited;
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      const code = error.code === "ENOENT" ? EXIT_CODES.notFound : EXIT_CODES.cannotRun;
-      throw new XargsExit(code, `${args[0]}: ${error.message}`);
+    const exited = resultOrError(SystemError, () => process.run({ args, descriptors }).exited);
+    if (exited instanceof SystemError) {
+      const code = exited.code === "ENOENT" ? EXIT_CODES.notFound : EXIT_CODES.cannotRun;
+      throw new XargsExit(code, `${args[0]}: ${exited.message}`);
     }
 
     const completion = process.until(exited).then((code) => this.checkExitCode(args[0], code));

@@ -352,7 +352,7 @@ describe("server-side apply", () => {
     expect(owned(first, "cook")).toEqual({ "f:data": { "f:salad": {}, "f:soup": {} } });
     const second = writeMenu(first, "waiter", { ...first, data: { ...(first.data as object), wine: "red" } });
     const third = applyMenu(second, "cook", menu({ soup: "tomato" }));
-    expect(third.changed).toBe(true);
+    expect(third.isChanged).toBe(true);
     expect((third.object as Fixture).data).toEqual({ soup: "tomato", wine: "red" });
     expect(owned(third.object, "waiter")).toEqual({ "f:data": { "f:wine": {} } });
   });
@@ -360,7 +360,7 @@ describe("server-side apply", () => {
   it("treats a repeated apply as a no-op, including timestamps", () => {
     const first = stored(applyMenu(undefined, "cook", menu({ soup: "tomato" })).object);
     const again = applyMenu(first, "cook", menu({ soup: "tomato" }));
-    expect(again).toEqual({ object: first, changed: false, isChanged: false });
+    expect(again).toEqual({ object: first, isChanged: false });
   });
 
   it("conflicts on different values, shares equal ones and transfers ownership with force", () => {

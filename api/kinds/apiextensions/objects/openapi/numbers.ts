@@ -3,7 +3,8 @@
  * pkg/validation/validate/{validator,values}.go.
  */
 import { PrintedValue } from "../../../../machinery/field.js";
-import { goFloat, isInt } from "../../../go-fmt.js";
+import { goFloat } from "../../../../machinery/go-json.js";
+import { isInt } from "../../../go-fmt.js";
 import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
 import { constraintError, generalError, nonPositiveMultipleOf } from "./errors.js";
 import type { SchemaReport } from "./report.js";
