@@ -165,8 +165,14 @@ export class Task implements Process, Child {
     return this.kernel;
   }
 
+  // Time and turns
+
   now(): number {
     return this.kernel.options.clock.now();
+  }
+
+  dateNow(): number {
+    return this.now() - (this.kernel.options.dateLagMs?.() ?? 0);
   }
 
   sleep(ms: number): Promise<void> {
@@ -218,6 +224,8 @@ export class Task implements Process, Child {
     });
   }
 
+  // Memory
+
   allocate(bytes: number): void {
     if (!this.hasExited) {
       this.allocatedBytes += bytes;
@@ -231,30 +239,7 @@ export class Task implements Process, Child {
     this.assertRunning();
   }
 
-  until<T>(promise: Promise<T>): Promise<T> {
-    // After exit, `wait` never subscribes to the promise, so a rejection would be reported as unhandled.
-    if (this.hasExited) void markHandled(promise);
-    return this.wait((done, fail) => void promise.then(done, fail));
-  }
-
-  awaitHost<T>(operation: Promise<T>): Promise<T> {
-    return this.kernel.options.work.awaitHost(operation);
-  }
-
-  background(work: Promise<unknown>): void {
-    this.runCallback(() => work);
-  }
-
-  on(signal: Signal, action: (() => void) | "ignore" | "default"): void {
-    if (action === "default") this.signalActions.delete(signal);
-    else this.signalActions.set(signal, action);
-  }
-
-  onExit(cleanup: () => void): () => void {
-    if (this.hasExited) cleanup();
-    else this.exitCleanups.add(cleanup);
-    return () => void this.exitCleanups.delete(cleanup);
-  }
+  // The settings and data of servers
 
   /** No copy of the container has a client's process, so none needs its settings. */
   private get settings(): KernelOptions["settings"] {
@@ -270,10 +255,6 @@ export class Task implements Process, Child {
 
   takeSetting(key: string): unknown {
     return this.settings?.take(key);
-  }
-
-  dateNow(): number {
-    return this.now() - (this.kernel.options.dateLagMs?.() ?? 0);
   }
 
   addSaveHook(save: () => SystemError | undefined): void {
@@ -293,12 +274,7 @@ export class Task implements Process, Child {
     return this.kernel.saveHooks.saveBeforeExit(save, this.kernel.isClusterStopping === true);
   }
 
-  reportAttempt(attempt: Attempt): void {
-    this.causes.onAttempt(attempt);
-    const isOpenedConnection = !attempt.kind && attempt.port !== undefined && !attempt.refusal;
-    if (isOpenedConnection) this.checkpoint?.onConnect();
-    this.onAttempt?.(attempt);
-  }
+  // Starting programs
 
   run(start: ProcessStart): Child {
     this.assertRunning();
@@ -340,12 +316,15 @@ export class Task implements Process, Child {
     return new Promise(() => {});
   }
 
-  assign(fd: number, descriptor: Descriptor | undefined): void {
-    if (this.hasExited) return;
-    descriptor?.retain();
-    this.descriptors.get(fd)?.release();
-    if (descriptor) this.descriptors.set(fd, descriptor);
-    else this.descriptors.delete(fd);
+  onAdopted(parent: number): void {
+    this.parent = parent;
+  }
+
+  // Signals and freezing
+
+  on(signal: Signal, action: (() => void) | "ignore" | "default"): void {
+    if (action === "default") this.signalActions.delete(signal);
+    else this.signalActions.set(signal, action);
   }
 
   ignoredSignals(): Signal[] {
@@ -383,9 +362,7 @@ export class Task implements Process, Child {
     this.frozen = backlog;
   }
 
-  onAdopted(parent: number): void {
-    this.parent = parent;
-  }
+  // Exits and failures
 
   end(code: number, wasKilled = true): void {
     if (this.hasExited) return;
@@ -400,6 +377,19 @@ export class Task implements Process, Child {
     if (this.isBusy) this.kernel.options.onBusyChange?.(false);
     this.kernel.onExit(this);
     this.resolveExited(code);
+  }
+
+  onExit(cleanup: () => void): () => void {
+    if (this.hasExited) cleanup();
+    else this.exitCleanups.add(cleanup);
+    return () => void this.exitCleanups.delete(cleanup);
+  }
+
+  reportAttempt(attempt: Attempt): void {
+    this.causes.onAttempt(attempt);
+    const isOpenedConnection = !attempt.kind && attempt.port !== undefined && !attempt.refusal;
+    if (isOpenedConnection) this.checkpoint?.onConnect();
+    this.onAttempt?.(attempt);
   }
 
   private reportExit(code: number): void {
@@ -427,6 +417,10 @@ export class Task implements Process, Child {
     this.end(code, false);
   }
 
+  background(work: Promise<unknown>): void {
+    this.runCallback(() => work);
+  }
+
   /** Runs one of the program's callbacks, and fails the process if it throws. */
   private runCallback(run: () => unknown): void {
     callCatching(run, (error) => void this.fail(error));
@@ -446,6 +440,16 @@ export class Task implements Process, Child {
 
   private assertRunning(): void {
     if (this.hasExited) throw new ProcessEnded();
+  }
+
+  // Descriptors
+
+  assign(fd: number, descriptor: Descriptor | undefined): void {
+    if (this.hasExited) return;
+    descriptor?.retain();
+    this.descriptors.get(fd)?.release();
+    if (descriptor) this.descriptors.set(fd, descriptor);
+    else this.descriptors.delete(fd);
   }
 
   private async read(fd: number): Promise<Uint8Array | undefined> {
@@ -489,6 +493,8 @@ export class Task implements Process, Child {
     }
   }
 
+  // Waiting
+
   /**
    * Blocks the process until `startWait` calls back, which it may do synchronously. `startWait` can return a function
    * that cancels the wait.
@@ -526,6 +532,16 @@ export class Task implements Process, Child {
       this.setBusy(false);
     });
     return waiting;
+  }
+
+  until<T>(promise: Promise<T>): Promise<T> {
+    // After exit, `wait` never subscribes to the promise, so a rejection would be reported as unhandled.
+    if (this.hasExited) void markHandled(promise);
+    return this.wait((done, fail) => void promise.then(done, fail));
+  }
+
+  awaitHost<T>(operation: Promise<T>): Promise<T> {
+    return this.kernel.options.work.awaitHost(operation);
   }
 
   private setBusy(isBusy: boolean): void {

@@ -68,9 +68,13 @@ interface StoredVariable {
 }
 
 type StoredJournalEntry =
+  /** A plain result, such as a status, a decision or expanded words. It is undefined for a step in progress. */
   | { value: undefined | boolean | number | bigint | string | string[] | [name: string, value: string][] }
+  /** A parsed line of a script, and the text that follows it. */
   | { value: { list?: StoredChain[]; rest: string; line: number } }
+  /** A simple command after its expansion. */
   | { value: { args: string[]; command: StoredCommand; shellFunction?: StoredFunction } }
+  /** The processes that a step has started, the descriptors that it retains, and the output read so far. */
   | { children: StoredChild[]; descriptors: Map<number, StoredDescriptor | undefined>; output: Uint8Array[] };
 
 export interface StoredShell {
