@@ -3,7 +3,7 @@
 // npm installs a git dependency in several steps: it installs a clone with all its packages, runs this script there,
 // runs it again when it packs the clone, and installs the package. Only the second run needs dist/.
 import { spawn } from "node:child_process";
-import { accessSync, constants, existsSync, readFileSync } from "node:fs";
+import { accessSync, constants, existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { isCurrent } from "./build-stamp.mjs";
 
@@ -48,10 +48,8 @@ function build() {
 }
 
 // npm only warns about `engines`, and the build would end in a stack trace
-const { engines } = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
-const requiredMajor = Number(/\d+/.exec(engines.node)[0]);
-if (Number.parseInt(process.versions.node, 10) < requiredMajor) {
-  console.error(`mockube requires Node ${requiredMajor} or newer, but this is Node ${process.versions.node}`);
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  console.error(`mockube requires Node 26 or newer, but this is Node ${process.versions.node}`);
   process.exit(1);
 }
 
