@@ -122,7 +122,7 @@ def test_own(monkeypatch):
     assert len(cluster.requests()) == 1
 
 
-@pytest.mark.skipif(not find_spec("kubernetes") or not find_spec("kubernetes.aio"), reason="needs kubernetes 37")
+@pytest.mark.skipif(not find_spec("kubernetes"), reason="needs kubernetes")
 @pytest.mark.parametrize("redirect", ["true", "false"])
 def test_takes_back_the_default_client_of_asyncio(run, cluster, redirect):
     tests = """

@@ -119,7 +119,7 @@ def test_its_own_comes_last(pytester, monkeypatch):
     monkeypatch.delenv("MOCKUBE_COMMAND", raising=False)
     bin = pytester.mkdir("bin")
     monkeypatch.setenv("PATH", str(bin))
-    with pytest.raises(pytest_mockube.MockubeError, match="needs Node 20"):
+    with pytest.raises(pytest_mockube.MockubeError, match="needs Node 26"):
         find_command()
     for name in ("node", "mockube"):
         (bin / name).touch(mode=0o755)

@@ -1,10 +1,10 @@
 """What mypy must accept and reject. It is never run. In strict mode, an ignore that is not needed is an error."""
 
 from datetime import timedelta
+from typing import assert_type
 
 from kubernetes.client.api_client import ApiClient
 from kubernetes.client.models.v1_pod import V1Pod
-from typing_extensions import assert_type
 
 from pytest_mockube import Cluster
 

@@ -1,7 +1,5 @@
 """The closing report, which names the containers whose success was assumed."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress

@@ -1,7 +1,5 @@
 """The defaults that the Python clients keep in their modules, and that ``KUBECONFIG`` no longer changes."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import sys

@@ -1,7 +1,5 @@
 """The ``Cluster`` class and the objects that its methods return."""
 
-from __future__ import annotations
-
 import base64
 import builtins
 import inspect
@@ -9,7 +7,7 @@ import os
 import re
 import time
 import warnings
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -18,7 +16,7 @@ from importlib import import_module
 from itertools import count
 from pathlib import Path
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, Callable, TypeVar, Union, overload
+from typing import TYPE_CHECKING, Any, Self, Unpack, overload
 
 from .durations import Duration, default_wait_seconds, go_text, seconds
 from .errors import ApiError, MockubeError, WaitError
@@ -29,15 +27,13 @@ from .results import CheckReport, Event, Explanation, Response, load
 from .wire import Wire
 
 if TYPE_CHECKING:
-    from kubernetes.client.api_client import ApiClient  # type: ignore[import-not-found, import-untyped, unused-ignore]
-    from typing_extensions import Unpack
+    from kubernetes.client.api_client import ApiClient  # type: ignore[import-not-found, unused-ignore]
 
-Named = Union[str, Applied, Mapping[str, Any], Model]
+type Named = str | Applied | Mapping[str, Any] | Model
 """A kubectl-style ``TYPE/NAME``, an object returned by ``apply`` or ``get``, or a ``kubernetes`` model object."""
-Selector = Union[str, Mapping[str, str]]
+type Selector = str | Mapping[str, str]
 
 _numbers = count(1)
-_Self = TypeVar("_Self", bound="_Ending")
 
 
 class _Ending:
@@ -46,7 +42,7 @@ class _Ending:
     def _end(self) -> None:
         raise NotImplementedError
 
-    def __enter__(self: _Self) -> _Self:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None) -> None:
@@ -118,8 +114,7 @@ class Clock:
 
 
 def _time(answer: Mapping[str, Any], name: str = "now") -> datetime:
-    # Before Python 3.11, fromisoformat does not accept the "Z" suffix.
-    return datetime.fromisoformat(answer[name].replace("Z", "+00:00"))
+    return datetime.fromisoformat(answer[name])
 
 
 class Snapshot:
@@ -475,7 +470,7 @@ class Cluster(_Ending):
         known = FaultOptions.__annotations__
         if unknown := describe_unknown((name for name, value in options.items() if value is not None and name not in map(camel_case, known)), known):
             raise ApiError(400, {"reason": "BadRequest", "message": unknown})
-        values = [item for value in options.values() for item in (value if isinstance(value, list) else [value])]
+        values = [*(value if isinstance(value, list) else [value]) for value in options.values()]
         if any(isinstance(value, Mapping) for value in values):
             raise TypeError('a fault takes names such as "pod/web", not objects')
         query = _given(**{**options, "delay": go_text(options.get("delay")), "lag": go_text(options.get("lag"))})

@@ -1,7 +1,5 @@
 """Locate the ``mockube`` command, and implement the one that the wheel installs."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil
@@ -70,7 +68,7 @@ def _bundled() -> list[str]:
     node = str(OWN_NODE) if OWN_NODE.exists() else shutil.which("node")
     if not node:
         raise MockubeError(
-            "mockube needs Node 20 or newer, and the command node was not found. "
+            "mockube needs Node 26 or newer, and the command node was not found. "
             "Put Node on your PATH, or install the wheel for your platform, which includes it."
         )
     return [node, str(OWN)]

@@ -1,13 +1,10 @@
 """Convert between Python durations and mockube's duration strings."""
 
-from __future__ import annotations
-
 import os
 import re
 from datetime import timedelta
-from typing import Union
 
-Duration = Union[float, timedelta, str]
+type Duration = float | timedelta | str
 
 TIMEOUT_VARIABLE = "MOCKUBE_WAIT_TIMEOUT_MS"
 START_TIMEOUT_VARIABLE = "MOCKUBE_START_TIMEOUT_MS"

@@ -1,7 +1,5 @@
 """The environment variables that select a cluster. Keep in sync with ``client/kubeconfig/variables.ts``."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The exceptions raised by this package."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Temporary directories that mockube removes on its next start if this process is killed."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import secrets

@@ -3,8 +3,6 @@ The fence on requests. It reads them where they are written to a socket, which c
 connections that are already open.
 """
 
-from __future__ import annotations
-
 import functools
 import os
 import re

@@ -1,7 +1,5 @@
 """The lines of pytest's header that say which copy of mockube the tests use."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

@@ -1,7 +1,5 @@
 """Convert the arguments of ``apply`` (text, files, directories and objects) to manifest text."""
 
-from __future__ import annotations
-
 import codecs
 import json
 import os
@@ -9,12 +7,12 @@ import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Union
+from typing import Any
 
 from .errors import MockubeError
 from .models import Model, plain
 
-Manifests = Union[str, "os.PathLike[str]", Mapping[str, Any], Model, Iterable[Any]]
+type Manifests = str | os.PathLike[str] | Mapping[str, Any] | Model | Iterable[Any]
 
 _FILES = (".yaml", ".yml", ".json")
 _MARKS = ((codecs.BOM_UTF8, "utf-8-sig"), (codecs.BOM_UTF16_LE, "utf-16"), (codecs.BOM_UTF16_BE, "utf-16"))
@@ -88,7 +86,7 @@ def is_text(given: str) -> bool:
 def _files(place: Path) -> list[Path]:
     if place.is_dir():
         inside = sorted(entry for entry in place.iterdir() if not entry.name.startswith("."))
-        return [file for entry in inside if entry.is_dir() or entry.suffix.lower() in _FILES for file in _files(entry)]
+        return [*_files(entry) for entry in inside if entry.is_dir() or entry.suffix.lower() in _FILES]
     if not place.exists():
         raise MockubeError(f"apply: there is no file or folder {str(place)!r} in {Path.cwd()}")
     return [place]

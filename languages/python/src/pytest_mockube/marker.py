@@ -1,7 +1,5 @@
 """The ``mockube`` marker, which sets the options of a test's cluster."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Read the model objects of the ``kubernetes`` package, without importing it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any, Protocol

@@ -1,15 +1,13 @@
 """The keyword arguments of ``Cluster.fault`` and ``Cluster.requests``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 from difflib import get_close_matches
-from typing import TypedDict, Union
+from typing import TypedDict
 
 from .durations import Duration
 
-Values = Union[str, "list[str]", "tuple[str, ...]", None]
+type Values = str | list[str] | tuple[str, ...] | None
 
 
 class Selection(TypedDict, total=False):

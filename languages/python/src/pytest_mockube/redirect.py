@@ -1,7 +1,5 @@
 """The one address of a test process, which ``mockube redirect`` serves (``testing/redirect``)."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import tempfile
@@ -15,7 +13,7 @@ from .errors import MockubeError
 from .guard import OwnProcess
 from .server import stop_process
 
-Selection = Mapping[str, Any]
+type Selection = Mapping[str, Any]
 
 #: Requests wait for the next cluster.
 LATER: Selection = {"serve": "later"}

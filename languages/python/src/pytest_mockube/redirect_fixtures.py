@@ -1,7 +1,5 @@
 """The hooks and fixtures that exist only with ``mockube_redirect``. The fixtures run before the user's fixtures of the same scope."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import ExitStack

@@ -1,12 +1,10 @@
 """The typed results of ``check``, ``why``, ``events`` and ``fetch``."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field, fields
 from http.client import HTTPMessage
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 from .options import camel_case
 
@@ -108,7 +106,6 @@ class Response:
         return json.loads(self.body)
 
 
-_Result = TypeVar("_Result", ObjectRef, Finding, CheckReport, Reason, Cause, Explanation, Event)
 _NESTED: Mapping[str, Any] = {
     **dict.fromkeys(("object", "about", "waits_for", "involved_object"), ObjectRef),
     **dict.fromkeys(("reasons", "below"), Reason),
@@ -117,7 +114,7 @@ _NESTED: Mapping[str, Any] = {
 }
 
 
-def load(result: type[_Result], data: Mapping[str, Any]) -> _Result:
+def load[Result: (ObjectRef, Finding, CheckReport, Reason, Cause, Explanation, Event)](result: type[Result], data: Mapping[str, Any]) -> Result:
     """Build a result from the server's JSON, whose other fields are ignored."""
     values = {}
     for name in (entry.name for entry in fields(result)):

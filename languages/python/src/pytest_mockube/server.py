@@ -1,7 +1,5 @@
 """Start mockube in a subprocess, or find the cluster provided by ``mockube exec``."""
 
-from __future__ import annotations
-
 import atexit
 import base64
 import os

@@ -1,7 +1,5 @@
 """An HTTPS client for one cluster, with connection reuse."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import os
