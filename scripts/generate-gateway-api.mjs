@@ -13,7 +13,6 @@ const OUTPUT = new URL("../cluster/gateway/generated/gateway-api.json", import.m
 
 const download = execFileSync("go", ["mod", "download", "-json", `sigs.k8s.io/gateway-api@${VERSION}`], {
   cwd: os.tmpdir(),
-  env: { ...process.env, GOTOOLCHAIN: "go1.27.4" },
 });
 const folder = path.join(JSON.parse(download).Dir, "config/crd/standard");
 const definitions = readdirSync(folder)

@@ -60,7 +60,7 @@ func TestNoTestRunsIfLinkedCodeNamesTheHomeKubeconfig(t *testing.T) {
 		{false, "", "", "PASS"},
 	} {
 		module := writeFiles(t, map[string]string{
-			"go.mod":       fmt.Sprintf("module example.test/shop\ngo 1.22\nrequire mockube v0.0.0\nreplace mockube => %q\n", here),
+			"go.mod":       fmt.Sprintf("module example.test/shop\ngo 1.27\nrequire mockube v0.0.0\nreplace mockube => %q\n", here),
 			"shop.go":      fmt.Sprintf(names, example.prefers),
 			"shop_test.go": "package shop\nimport (\"testing\"; _ \"mockube\")\nfunc TestShop(t *testing.T) {" + example.call + "}\n",
 		})

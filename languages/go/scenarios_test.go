@@ -152,8 +152,8 @@ func TestDoSendsARequestAndReturnsErrors(t *testing.T) {
 	cluster.Apply("testdata/shop", `{apiVersion: v1, kind: Service, metadata: {name: empty}, spec: {ports: [{port: 80}]}}`)
 	request, _ := http.NewRequest(http.MethodGet, "http://empty", nil)
 	_, err := cluster.Do(request)
-	var refused *Error
-	expect(t, errors.As(err, &refused) && refused.Reason == "ECONNREFUSED", true)
+	refused, ok := errors.AsType[*Error](err)
+	expect(t, ok && refused.Reason == "ECONNREFUSED", true)
 
 	request, _ = http.NewRequest(http.MethodPost, "https://kubernetes.default/api/v1/namespaces/shop/configmaps", strings.NewReader(settings))
 	request.Header.Set("Authorization", "Bearer "+cluster.Token)

@@ -136,7 +136,7 @@ describe("installing a release outside the repository", () => {
   if (works("go", "version"))
     // with an empty build cache, Go first compiles its standard library
     it("supports go get and go test", { timeout: 600_000 }, () => {
-      const folder = shop({ "shop_test.go": IN_GO, "go.mod": "module example.com/shop\n\ngo 1.22\n" });
+      const folder = shop({ "shop_test.go": IN_GO, "go.mod": "module example.com/shop\n\ngo 1.27\n" });
       const modules = { GOPROXY: `file://${packages}/go`, GOMODCACHE: path.join(folder, "cache") };
       const env = { ...surroundings(), ...modules, MOCKUBE_COMMAND: path.join(buildOnce(), "bin/mockube") };
       shell(`go get ${MODULE}`, folder, env);

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	. "github.com/onsi/gomega"
-	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/config"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
@@ -32,8 +31,8 @@ func TestOneOperatorWorksAndTheNextOneTakesOver(t *testing.T) {
 		mgr, err := newManager(operator, ctrl.Options{
 			LeaderElection:          true,
 			LeaderElectionNamespace: "databases-system",
-			RetryPeriod:             ptr.To(100 * time.Millisecond),
-			Controller:              config.Controller{SkipNameValidation: ptr.To(true)}, // two operators in one process
+			RetryPeriod:             new(100 * time.Millisecond),
+			Controller:              config.Controller{SkipNameValidation: new(true)}, // two operators in one process
 			Metrics:                 metrics.Options{BindAddress: "0"},
 		})
 		g.Expect(err).NotTo(HaveOccurred())

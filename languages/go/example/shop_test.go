@@ -32,19 +32,19 @@ func TestTheShopScales(t *testing.T) {
 	deployments := clientOf(t, cluster).AppsV1().Deployments("default")
 	// Controllers may update the object concurrently.
 	err := retry.RetryOnConflict(retry.DefaultRetry, func() error {
-		scale, err := deployments.GetScale(context.Background(), "shop", metav1.GetOptions{})
+		scale, err := deployments.GetScale(t.Context(), "shop", metav1.GetOptions{})
 		if err != nil {
 			return err
 		}
 		scale.Spec.Replicas = 3
-		_, err = deployments.UpdateScale(context.Background(), "shop", scale, metav1.UpdateOptions{})
+		_, err = deployments.UpdateScale(t.Context(), "shop", scale, metav1.UpdateOptions{})
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	cluster.Wait("deployment/shop", "ready")
-	shop, err := deployments.Get(context.Background(), "shop", metav1.GetOptions{})
+	shop, err := deployments.Get(t.Context(), "shop", metav1.GetOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +71,7 @@ func TestPaintSurvivesConflicts(t *testing.T) {
 	cluster := origin.Fork(t)
 	client := clientOf(t, cluster)
 	cluster.Fault(mockube.FaultOptions{Verb: "update", Resource: "configmaps", Error: 409, Times: 2})
-	if err := paint(context.Background(), client, "red"); err != nil {
+	if err := paint(t.Context(), client, "red"); err != nil {
 		t.Fatal(err)
 	}
 	if updates := cluster.Requests(mockube.Selection{Verb: "update", Resource: "configmaps"}); len(updates) != 3 {
@@ -82,10 +82,10 @@ func TestPaintSurvivesConflicts(t *testing.T) {
 func TestPaintGivesUpWhenTheSettingsAreGone(t *testing.T) {
 	t.Parallel()
 	client := clientOf(t, origin.Fork(t))
-	if err := client.CoreV1().ConfigMaps("default").Delete(context.Background(), "settings", metav1.DeleteOptions{}); err != nil {
+	if err := client.CoreV1().ConfigMaps("default").Delete(t.Context(), "settings", metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := paint(context.Background(), client, "red"); !apierrors.IsNotFound(err) {
+	if err := paint(t.Context(), client, "red"); !apierrors.IsNotFound(err) {
 		t.Errorf("got %v, want NotFound", err)
 	}
 }
@@ -93,7 +93,7 @@ func TestPaintGivesUpWhenTheSettingsAreGone(t *testing.T) {
 func TestAWatchSeesThePodRun(t *testing.T) {
 	t.Parallel()
 	cluster := origin.Fork(t)
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	pods, err := clientOf(t, cluster).CoreV1().Pods("default").Watch(ctx, metav1.ListOptions{LabelSelector: "app=night"})
 	if err != nil {

@@ -70,7 +70,7 @@ func (r *DatabaseReconciler) shutDown(ctx context.Context, db *datav2.Database) 
 	case client.IgnoreNotFound(err) != nil:
 		return err
 	case err == nil && ptr.Deref(set.Spec.Replicas, 1) > 0:
-		set.Spec.Replicas = ptr.To[int32](0)
+		set.Spec.Replicas = new(int32(0))
 		return r.Update(ctx, set)
 	case err == nil && (set.Status.Replicas > 0 || set.Status.ObservedGeneration < set.Generation):
 		return nil // its next change brings us here again

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	datav2 "mockube/go-operator/api/v2"
@@ -40,7 +39,7 @@ var _ = Describe("A Database", func() {
 	BeforeEach(func() {
 		db = &datav2.Database{
 			ObjectMeta: metav1.ObjectMeta{GenerateName: "orders-", Namespace: "default"},
-			Spec:       datav2.DatabaseSpec{Version: 5, Replicas: ptr.To[int32](3), Volume: datav2.Volume{Size: resource.MustParse("10Gi"), StorageClassName: ptr.To("gp2")}},
+			Spec:       datav2.DatabaseSpec{Version: 5, Replicas: new(int32(3)), Volume: datav2.Volume{Size: resource.MustParse("10Gi"), StorageClassName: new("gp2")}},
 		}
 		Expect(k8sClient.Create(ctx, db)).To(Succeed())
 		set = &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: db.Name, Namespace: db.Namespace}}
@@ -81,7 +80,7 @@ var _ = Describe("A Database", func() {
 	})
 
 	It("grows the volumes that its pods have", func() {
-		class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "gp2"}, Provisioner: "ebs.csi.aws.com", AllowVolumeExpansion: ptr.To(true)}
+		class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "gp2"}, Provisioner: "ebs.csi.aws.com", AllowVolumeExpansion: new(true)}
 		Expect(k8sClient.Create(ctx, class)).To(Succeed())
 		template := set.Spec.VolumeClaimTemplates[0]
 		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-" + db.Name + "-0", Namespace: db.Namespace, Labels: labels(db)}, Spec: template.Spec}

@@ -5,7 +5,6 @@ import (
 	. "github.com/onsi/gomega"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	datav1 "mockube/go-operator/api/v1"
@@ -18,7 +17,7 @@ var _ = Describe("A Database", func() {
 	BeforeEach(func() {
 		db = &datav2.Database{
 			ObjectMeta: metav1.ObjectMeta{Name: "orders", Namespace: "default"},
-			Spec:       datav2.DatabaseSpec{Replicas: ptr.To[int32](3), Volume: datav2.Volume{Size: resource.MustParse("10Gi")}},
+			Spec:       datav2.DatabaseSpec{Replicas: new(int32(3)), Volume: datav2.Volume{Size: resource.MustParse("10Gi")}},
 		}
 		DeferCleanup(func() { Expect(client.IgnoreNotFound(k8sClient.Delete(ctx, db))).To(Succeed()) })
 		warnings = nil
@@ -31,14 +30,14 @@ var _ = Describe("A Database", func() {
 	})
 
 	It("is rejected if its storage class does not exist", func() {
-		db.Spec.Volume.StorageClassName = ptr.To("gp9")
+		db.Spec.Volume.StorageClassName = new("gp9")
 		Expect(k8sClient.Create(ctx, db)).To(MatchError(`admission webhook "vdatabase-v2.kb.io" denied the request: ` +
 			`Database.data.example.com "orders" is invalid: spec.volume.storageClassName: Not found: "gp9"`))
 	})
 
 	It("is warned that volumes stay", func() {
 		Expect(k8sClient.Create(ctx, db)).To(Succeed())
-		db.Spec.Replicas = ptr.To[int32](1)
+		db.Spec.Replicas = new(int32(1))
 		Expect(k8sClient.Update(ctx, db)).To(Succeed())
 		Expect(warnings).To(ConsistOf(
 			"the volume of pod orders-1 stays: persistentvolumeclaim/data-orders-1",
@@ -64,7 +63,7 @@ var _ = Describe("A Database", func() {
 			`spec.volume.size: Forbidden: volumes of the storage class "local" cannot grow`),
 		Entry("less space", "gp2", func(s *datav2.DatabaseSpec) { s.Volume.Size = resource.MustParse("9Gi") },
 			`spec.volume.size: Invalid value: "9Gi": volumes cannot shrink`),
-		Entry("another storage class", "gp2", func(s *datav2.DatabaseSpec) { s.Volume.StorageClassName = ptr.To("local") },
+		Entry("another storage class", "gp2", func(s *datav2.DatabaseSpec) { s.Volume.StorageClassName = new("local") },
 			`spec.volume.storageClassName: Invalid value: "local": data cannot move to another storage class`),
 	)
 
