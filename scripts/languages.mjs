@@ -18,16 +18,12 @@ const selected = process.argv.slice(2).filter((arg) => arg !== "--download");
 /** The virtual environment for Python packages. */
 const venv = path.join(scratch, "venv");
 const python = download ? path.join(venv, "bin/python") : "python3";
-/** Another one for `kubernetes` 37, which has types and a client for asyncio. The example uses 36. */
-const typesVenv = path.join(scratch, "types-venv");
-const typesPython = download ? path.join(typesVenv, "bin/python") : "python3";
 const offline = (flag) => (download ? [] : [flag]);
 const mvn = (...args) => ["mvn", ...offline("--offline"), "-B", "-q", ...args];
-const NEWEST_JUNIT = "-Djunit.version=6.1.3";
 const javaPom = path.join(root, "languages/java/pom.xml");
 const resolveJava = mvn("-f", javaPom, "test", "-Dmaven.main.skip=true", "-Dmaven.test.skip=true");
 /** Maven is slow to start, so the libraries are only checked if they cannot be downloaded. */
-const javaNeeds = download ? [mvn("--version")] : [resolveJava, [...resolveJava, NEWEST_JUNIT]];
+const javaNeeds = download ? [mvn("--version")] : [resolveJava];
 const packages = path.join(scratch, "packages");
 const mockube = path.join(root, "dist/cli/main.js");
 /** kube-api-test finds its servers by this name. It does not check the version in it. */
@@ -67,14 +63,14 @@ const PROJECTS = [
     name: "python-types",
     folder: "languages/python",
     install: [
-      ["python3", "-m", "venv", typesVenv],
-      [typesPython, "-m", "pip", "install", "--quiet", "--no-compile", "-r", "type_checks/requirements.txt"],
+      ["python3", "-m", "venv", venv],
+      [python, "-m", "pip", "install", "--quiet", "--no-compile", "-r", "type_checks/requirements.txt"],
     ],
-    needs: [[typesPython, "-c", "import kubernetes, mypy, pytest, ruff"]],
+    needs: [[python, "-c", "import kubernetes, mypy, pytest, ruff"]],
     run: [
-      [typesPython, "-m", "ruff", "check", "--no-cache", "src", "tests", "type_checks"],
-      [typesPython, "-m", "mypy", "--cache-dir", path.join(scratch, "mypy"), "src", "type_checks"],
-      [typesPython, "-m", "pytest", "-q", "tests/test_guard.py", "-k", "asyncio"],
+      [python, "-m", "ruff", "check", "--no-cache", "src", "tests", "type_checks"],
+      [python, "-m", "mypy", "--cache-dir", path.join(scratch, "mypy"), "src", "type_checks"],
+      [python, "-m", "pytest", "-q", "tests/test_guard.py", "-k", "asyncio"],
     ],
   },
   { name: "go", folder: "languages/go", needs: [["go", "version"]], run: [["go", "test", "-count=1", "./..."]] },
@@ -88,11 +84,8 @@ const PROJECTS = [
     name: "java",
     folder: "languages/java",
     needs: [["kubectl", "version", "--client"], ...javaNeeds],
-    run: [
-      // by default, fabric8's informers wait a second before they list the next test's cluster
-      mvn("test", "-Dkubernetes.watch.reconnectInterval=10"),
-      mvn("test", NEWEST_JUNIT, "-Dtest=ExtensionTest,FailureTest,LifecycleTest"),
-    ],
+    // by default, fabric8's informers wait a second before they list the next test's cluster
+    run: [mvn("test", "-Dkubernetes.watch.reconnectInterval=10")],
   },
   {
     name: "java-client",

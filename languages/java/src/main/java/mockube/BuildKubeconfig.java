@@ -63,9 +63,9 @@ final class BuildKubeconfig {
     List<Path> targets = userFiles();
     if (targets.size() > 1) throw new MockubeException(file + " cannot stand for several kubeconfig files" + remedy);
     try {
-      claim(file, targets.isEmpty() ? "" : targets.get(0).toString());
+      claim(file, targets.isEmpty() ? "" : targets.getFirst().toString());
       if (targets.isEmpty()) return;
-      Files.createSymbolicLink(file, targets.get(0)).toFile().deleteOnExit();
+      Files.createSymbolicLink(file, targets.getFirst()).toFile().deleteOnExit();
     } catch (IOException error) {
       throw new MockubeException("cannot link to your kubeconfig: " + error + remedy, error);
     }

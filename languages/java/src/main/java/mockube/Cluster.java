@@ -98,7 +98,7 @@ public final class Cluster implements AutoCloseable {
   private void deleteFork(String id) {
     try {
       call("forks").with("id", id).send("DELETE");
-    } catch (MockubeException error) {
+    } catch (MockubeException _) {
       // If the parent has stopped, so has the fork.
     }
   }
@@ -121,7 +121,7 @@ public final class Cluster implements AutoCloseable {
     try {
       String report = call("assumptions").postAsCaller().text("text");
       if (!report.isEmpty()) Terminal.println("mockube: " + report);
-    } catch (MockubeException error) {
+    } catch (MockubeException _) {
       // The cluster may have stopped.
     }
   }

@@ -17,7 +17,7 @@ final class FailureReport extends RuntimeException {
       // The message may be empty, and the cluster would then not know that a test has failed.
       String text = cluster.diagnose(failure.getClass().getName() + ": " + failure.getMessage());
       if (!text.isEmpty()) failure.addSuppressed(new FailureReport(text));
-    } catch (MockubeException error) {
+    } catch (MockubeException _) {
       // The test may have stopped its cluster.
     }
     return failure;

@@ -22,7 +22,7 @@ public final class Json {
   private static final Gson GSON = new GsonBuilder()
       // A null in a merge patch removes the field.
       .serializeNulls()
-      .registerTypeAdapter(Json.class, (JsonSerializer<Json>) (json, type, context) -> json.value)
+      .registerTypeAdapter(Json.class, (JsonSerializer<Json>) (json, _, _) -> json.value)
       .create();
 
   private final JsonElement value;

@@ -107,7 +107,7 @@ final class Redirect {
   /** The next test usually replaces a delayed selection, so background clients do not write to the base cluster. */
   private void select(boolean delayed) {
     if (!clusters.isEmpty()) {
-      Cluster served = clusters.get(clusters.size() - 1);
+      Cluster served = clusters.getLast();
       forwarder.select(Map.of(
           "serve", "cluster", "url", served.url(), "ca", served.ca(), "token", served.token(), "delayed", delayed));
     } else if (isParallel || runningTests > 0) {

@@ -32,11 +32,11 @@ public final class RedirectListener implements LauncherSessionListener, TestExec
 
   @Override
   public void executionStarted(TestIdentifier node) {
-    Redirect.install().filter(redirect -> node.isTest()).ifPresent(Redirect::testStarted);
+    Redirect.install().filter(_ -> node.isTest()).ifPresent(Redirect::testStarted);
   }
 
   @Override
   public void executionFinished(TestIdentifier node, TestExecutionResult result) {
-    Redirect.install().filter(redirect -> node.isTest()).ifPresent(Redirect::testFinished);
+    Redirect.install().filter(_ -> node.isTest()).ifPresent(Redirect::testFinished);
   }
 }

@@ -15,12 +15,12 @@ public record Response(int status, String url, HttpHeaders headers, byte[] body)
   static Response from(Json json) {
     Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (Json header : json.get("headers").asList()) {
-      headers.computeIfAbsent(header.text("name"), name -> new ArrayList<>()).add(header.text("value"));
+      headers.computeIfAbsent(header.text("name"), _ -> new ArrayList<>()).add(header.text("value"));
     }
     return new Response(
         json.get("status").asInt(),
         json.text("url"),
-        HttpHeaders.of(headers, (name, value) -> true),
+        HttpHeaders.of(headers, (_, _) -> true),
         Base64.getDecoder().decode(json.text("body")));
   }
 

@@ -4,12 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** The cluster and the client of a running class or test. JUnit closes it after all hooks. */
-// Before 5.13, JUnit closes only a CloseableResource. Later versions deprecate that for AutoCloseable.
-@SuppressWarnings({"deprecation", "try"})
-final class Scope implements AutoCloseable, ExtensionContext.Store.CloseableResource {
+@SuppressWarnings("try")
+final class Scope implements AutoCloseable {
   private static final Set<Scope> OPEN = ConcurrentHashMap.newKeySet();
 
   final ClusterOptions options;

@@ -33,7 +33,7 @@ final class ServerProcess {
     List<Path> files = BuildKubeconfig.userFiles();
     if (url == null || System.getenv("KUBECONFIG") == null || files.size() != 1) return Optional.empty();
     try {
-      return Optional.of(new Kubeconfig(Files.readString(files.get(0)))).filter(found -> url.equals(found.value("server")));
+      return Optional.of(new Kubeconfig(Files.readString(files.getFirst()))).filter(found -> url.equals(found.value("server")));
     } catch (IOException error) {
       throw new MockubeException("cannot read the kubeconfig of `mockube exec`: " + error, error);
     }
@@ -54,7 +54,7 @@ final class ServerProcess {
       long deadline = System.nanoTime() + timeout.toNanos();
       // The file is written atomically once the cluster is ready.
       while (!Files.exists(file)) {
-        if (process.waitFor(5, TimeUnit.MILLISECONDS)) {
+        if (process.waitFor(Duration.ofMillis(5))) {
           throw new MockubeException("mockube did not start. Its output:\n" + Files.readString(log).strip());
         }
         if (System.nanoTime() - deadline > 0) {
@@ -75,6 +75,6 @@ final class ServerProcess {
 
   private static void stop(Process process) {
     process.destroy();
-    process.onExit().orTimeout(STOP_SECONDS, TimeUnit.SECONDS).exceptionally(late -> process.destroyForcibly()).join();
+    process.onExit().orTimeout(STOP_SECONDS, TimeUnit.SECONDS).exceptionally(_ -> process.destroyForcibly()).join();
   }
 }

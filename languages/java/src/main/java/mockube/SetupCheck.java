@@ -41,7 +41,7 @@ final class SetupCheck {
       String text = new String(Files.readAllBytes(file), UTF_8);
       List<String> servers = SERVER.matcher(text).results().map(match -> match.group(1)).distinct().toList();
       return servers.isEmpty() ? "" : " (" + String.join(", ", servers) + ")";
-    } catch (IOException error) {
+    } catch (IOException _) {
       return "";
     }
   }

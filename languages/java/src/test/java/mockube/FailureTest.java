@@ -36,7 +36,7 @@ class FailureTest {
   private static Throwable failureOf(Class<?> sample) {
     var failures = Runner.run(sample.getName(), Map.of()).getFailures();
     assertEquals(1, failures.size());
-    return failures.get(0).getException();
+    return failures.getFirst().getException();
   }
 
   @Mockube
