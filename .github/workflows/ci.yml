@@ -41,6 +41,7 @@ jobs:
           cache: npm
       # for Redis and PostgreSQL
       - uses: mamba-org/setup-micromamba@v3
+      - uses: ./.github/actions/languages
       # a class's terminals and the pods' network need user namespaces
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: ${{ matrix.command }}

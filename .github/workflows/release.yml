@@ -22,6 +22,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 26
+      - uses: ./.github/actions/languages
       - name: Check that the tag matches package.json
         run: test "$GITHUB_REF_NAME" = "release-$(node --print 'require("./package.json").version')"
       # also builds dist/
@@ -67,6 +68,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 26
+      - uses: ./.github/actions/languages
       - uses: azure/setup-kubectl@v4
         with:
           # The action's own choice can be 1.31, which is too old for the default Kubernetes version.
