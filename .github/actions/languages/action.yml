@@ -3,7 +3,7 @@ description: Installs the versions that the packages in languages/ require, whic
 runs:
   using: composite
   steps:
-    - uses: actions/setup-python@v6
+    - uses: actions/setup-python@v7
       with:
         python-version: "3.15"
     - uses: actions/setup-go@v6
