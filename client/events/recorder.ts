@@ -122,15 +122,10 @@ interface EventText {
   readonly fieldPath: string | undefined;
 }
 
-interface EventReporter {
-  readonly component: string;
-  readonly host: string | undefined;
-}
-
 function makeEvent(
   involvedObject: ApiObject,
   { type, reason, message, fieldPath }: EventText,
-  { component, host }: EventReporter,
+  { component, host }: { readonly component: string; readonly host: string | undefined },
   name: string,
   now: number,
 ): Event {

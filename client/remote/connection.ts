@@ -1,4 +1,5 @@
 import type { IncomingMessage } from "node:http";
+import type { TransportRequestOptions } from "./transport.js";
 
 /** A connection to an API server, with a user's credentials. `createTransport` creates one from a kubeconfig. */
 export interface ApiConnection {
@@ -6,15 +7,7 @@ export interface ApiConnection {
    * Sends a request, and resolves when the response headers arrive, whatever the status. `timeoutMs` limits the wait
    * for the headers, and also any pause while the body is received.
    */
-  request(method: string, path: string, options?: ConnectionRequestOptions): Promise<IncomingMessage>;
-}
-
-interface ConnectionRequestOptions {
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string;
-  readonly timeoutMs?: number;
-  /** Aborts the request, and its response. */
-  readonly signal?: AbortSignal;
+  request(method: string, path: string, options?: TransportRequestOptions): Promise<IncomingMessage>;
 }
 
 /** Resolves after `ms` milliseconds, or when the signal aborts. */

@@ -31,7 +31,7 @@ import { verifyWithoutDates } from "./certificate-dates.js";
 
 type RemoteHeaders = Readonly<Record<string, string | readonly string[]>>;
 
-interface TransportRequestOptions {
+export interface TransportRequestOptions {
   readonly headers?: RemoteHeaders;
   readonly body?: string;
   /**

@@ -34,17 +34,12 @@ function isWorthReporting({ kind }: Assumption, { isInit, hasTerminal }: Assumin
   return !(kind === "accepted" && isInit);
 }
 
-interface AssumptionVerdict {
-  readonly fails: boolean;
-  readonly assumption: Assumption;
-}
-
 /** Returns undefined if the container just succeeds. */
 export function judgeAssumptions(
   assumptions: readonly Assumption[],
   container: AssumingContainer,
   failing: FailingAssumptions,
-): AssumptionVerdict | undefined {
+): { readonly fails: boolean; readonly assumption: Assumption } | undefined {
   const misleading = failing !== "none" && assumptions.find((assumption) => isMisleading(assumption, container));
   if (misleading) return { fails: true, assumption: misleading };
   const reported = assumptions.find((assumption) => isWorthReporting(assumption, container));

@@ -1,6 +1,7 @@
 /** Erases the files of a volume with the reclaim policy Recycle, wherever the kubelets have put them. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { succeeds } from "../../api/machinery/unless-throws.js";
 import { NODES, type Node, PERSISTENT_VOLUMES, type PersistentVolume } from "../../client/api.js";
 import { createDiskFolders } from "../../client/disks/disk-folders.js";
 import { hasUserPath } from "../../client/disks/disk-identity.js";
@@ -24,12 +25,8 @@ interface ScrubberDeps {
 
 /** Takes a folder off its disk at once, and removes it in the background, or else at the next start. */
 function discard(folder: string, trash: string): void {
-  try {
-    moveToTrash(folder, trash);
-  } catch {
-    // Only root can move a read-only folder, and a full disk may have no room for the new name.
-    removeTreeSync(folder);
-  }
+  // Only root can move a read-only folder, and a full disk may have no room for the new name.
+  if (!succeeds(() => moveToTrash(folder, trash))) removeTreeSync(folder);
   removeTree(trash).catch(() => {});
 }
 

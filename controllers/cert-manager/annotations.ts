@@ -3,9 +3,9 @@ import { parse } from "csv-parse/sync";
 import { stringify } from "csv-stringify/sync";
 import type { Certificate } from "../../api/kinds/certificates/certificate.js";
 import { readSubject } from "../../api/kinds/certificates/subject.js";
+import { addressName } from "../../api/kinds/networking/ipaddress/allocation.js";
 import { formatDuration, parseDuration } from "../../api/kinds/time.js";
 import { isRecord } from "../../api/machinery/exact.js";
-import { ipText, parseIPSloppy } from "../../api/machinery/ip.js";
 import { ANNOTATION_PREFIX, type CertificateSpec } from "./types.js";
 
 export type CertificateAnnotations = Readonly<Record<string, string>>;
@@ -27,11 +27,6 @@ const SUBJECT_LISTS = {
 const subjectAnnotation = (field: string): string => `subject-${field.toLowerCase()}`;
 const toCsv = (values: readonly string[] = []): string => stringify([[...values]], { eof: false, quoted_match: /^\s/ });
 
-function canonicalAddress(text: string): string {
-  const address = parseIPSloppy(text);
-  return address ? ipText(address) : text;
-}
-
 /** The names in a certificate, as its Secret lists them. Four annotations are there even if they are empty. */
 export function describeNames(spec: CertificateSpec, certificate: Certificate): CertificateAnnotations {
   const subject = readSubject(certificate.subject);
@@ -43,7 +38,7 @@ export function describeNames(spec: CertificateSpec, certificate: Certificate): 
   const entries = [
     ["common-name", subject.commonName],
     ["alt-names", toCsv(spec.dnsNames)],
-    ["ip-sans", toCsv(spec.ipAddresses?.map(canonicalAddress))],
+    ["ip-sans", toCsv(spec.ipAddresses?.map(addressName))],
     ["uri-sans", toCsv(spec.uris)],
     ...optional.filter(([, value]) => value),
   ];

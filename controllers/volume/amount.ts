@@ -1,5 +1,6 @@
 /** Converts between quantities and numbers, so that sizes and requests can be compared and added. */
 import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 
 /**
  * Converts a quantity to base units, such as bytes or cores, with a precision of 0.001. Returns 0 for a missing
@@ -7,11 +8,7 @@ import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity
  */
 export function quantityToNumber(quantity: string | number | undefined | null): number {
   if (quantity === undefined || quantity === null || quantity === "") return 0;
-  try {
-    return quantityMilliValue(quantity) / 1000;
-  } catch {
-    return 0;
-  }
+  return unlessThrows(() => quantityMilliValue(quantity) / 1000) ?? 0;
 }
 
 /** Formats a number of bytes as a binary quantity, such as `2Gi`. */

@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { replaceFileSync } from "../../host/files/replace-file.js";
 import type { Folders } from "../folders/index.js";
 import type { CredentialState } from "./plan.js";
@@ -45,13 +46,9 @@ export class CredentialStore {
   }
 
   private readFile(uid: string): StatesBySource {
-    if (!this.folders) return {};
-    try {
-      const file = join(this.folders.path("pod", uid), FILE);
-      return { ...JSON.parse(readFileSync(file, "utf8")) };
-    } catch {
-      // Without a readable file, the pod requests new certificates.
-      return {};
-    }
+    const { folders } = this;
+    if (!folders) return {};
+    // Without a readable file, the pod requests new certificates.
+    return { ...unlessThrows(() => JSON.parse(readFileSync(join(folders.path("pod", uid), FILE), "utf8"))) };
   }
 }

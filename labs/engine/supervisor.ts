@@ -21,10 +21,6 @@ export interface ClusterBug {
   readonly outcome: "restarting" | "stopped" | "contained";
 }
 
-interface SupervisedLab {
-  stop(): Promise<void>;
-}
-
 interface LabSupervisorOptions<Lab> {
   /** Starts the lab. `log` is for its cluster. */
   start(attempt: { readonly isRestart: boolean; readonly log: Logger }): Promise<Lab>;
@@ -73,7 +69,7 @@ class LabAttempt {
 }
 
 /** Starts a lab at once, and keeps it running until `stop`. */
-export class LabSupervisor<Lab extends SupervisedLab> {
+export class LabSupervisor<Lab extends { stop(): Promise<void> }> {
   /** Why the lab is not running, and will not be started again. */
   error: Error | undefined;
   restarts = 0;

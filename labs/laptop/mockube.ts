@@ -8,6 +8,7 @@ import { parseTargetArguments } from "../../cluster/arguments/target-arguments.j
 import { POWERED_OFF_ANNOTATION, STOPPED_ANNOTATION } from "../../kubelet/node/status.js";
 import { yamlToJson } from "../../server/codec/yaml.js";
 import type { Process, Program } from "../../simulation/kernel/program.js";
+import { writeAndReturn } from "../../simulation/lib/io/write.js";
 import { findHelpTopic, listHelpTopics } from "../../ui/help/topics.js";
 import { type Texts, textsFor } from "../../ui/texts/index.js";
 import { phrasesFor } from "../text/phrases.js";
@@ -86,10 +87,8 @@ export const createMockubeProgram =
     const areNames = names.length > 0 && !names.some((name) => name.startsWith("-"));
     if (command === "node" && action === "start" && areNames) return startNodes(process, names);
 
-    if (command === "why" && !isPartOfCheck(process) && owner.areCausesWithheld?.()) {
-      await stderr.write(`${phrasesFor({ language }).causesWithheld}\n`);
-      return 1;
-    }
+    if (command === "why" && !isPartOfCheck(process) && owner.areCausesWithheld?.())
+      return writeAndReturn(stderr, `${phrasesFor({ language }).causesWithheld}\n`, 1);
 
     const { namespaceArg, targets } = splitNamespaceFlag(words);
     if (command !== "why" || targets.length === 0 || targets.some((word) => word.startsWith("-"))) {

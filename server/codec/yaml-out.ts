@@ -5,7 +5,8 @@
 
 import { compareValues } from "../../api/machinery/compare.js";
 import { ExactEntries, NumberText } from "../../api/machinery/exact.js";
-import { formatGoFloat, parseYamlInteger } from "./yaml-scalar.js";
+import { goFloat } from "../../api/machinery/go-json.js";
+import { parseYamlInteger } from "./yaml-scalar.js";
 import { endsInBreak, formatYamlString } from "./yaml-string.js";
 
 const entriesOf = (object: object): ReadonlyMap<string, unknown> =>
@@ -16,9 +17,7 @@ function plainText(value: unknown): string {
   if (typeof value !== "number" && !(value instanceof NumberText)) return String(value);
   // Upstream converts JSON by first parsing it as YAML. So a number is an integer only if it is written as one.
   const integer = parseYamlInteger(value instanceof NumberText ? value.text : String(value));
-  return integer === undefined
-    ? formatGoFloat(Number(value instanceof NumberText ? value.text : value))
-    : String(integer);
+  return integer === undefined ? goFloat(Number(value instanceof NumberText ? value.text : value)) : String(integer);
 }
 
 const LETTER = /^\p{L}/u;

@@ -89,23 +89,3 @@ export function needsQuoting(text: string): boolean {
     isSexagesimal(text)
   );
 }
-
-/** Formats a float like strconv.FormatFloat(f, 'g', -1, 64). */
-export function formatGoFloat(value: number): string {
-  if (value === 0) return Object.is(value, -0) ? "-0" : "0";
-  const [mantissa = "", exponent = "0"] = value.toExponential().split("e");
-  const power = Number(exponent);
-  const digits = mantissa.replace(/[-.]/g, "");
-  if (power < -4 || power >= 6)
-    return `${mantissa}e${power < 0 ? "-" : "+"}${String(Math.abs(power)).padStart(2, "0")}`;
-  return plainDecimal(value < 0, digits, power);
-}
-
-/** Formats a number without an exponent. `power` is the power of ten of the first digit: "125" and 1 give `12.5`. */
-function plainDecimal(negative: boolean, digits: string, power: number): string {
-  const sign = negative ? "-" : "";
-  if (power < 0) return `${sign}0.${"0".repeat(-power - 1)}${digits}`;
-  const integerPart = digits.slice(0, power + 1).padEnd(power + 1, "0");
-  const fraction = digits.slice(power + 1);
-  return sign + integerPart + (fraction ? `.${fraction}` : "");
-}

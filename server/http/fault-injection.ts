@@ -8,6 +8,7 @@ import type { Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Kind } from "../../api/kinds/kind.js";
 import type { Release } from "../../api/kinds/releases/types.js";
+import { succeeds } from "../../api/machinery/unless-throws.js";
 import { getAuthorizerAttributes } from "../auth/attributes.js";
 import type { ResourceAttributes } from "../auth/authorizer.js";
 import { replacesResponse, totalDelayMs } from "../faults/combine.js";
@@ -203,12 +204,8 @@ export function registerWatch(
       activeFaults = activeFaults.filter((hit) => hit !== ended);
       output.setDelay(watchDelayOf(activeFaults));
       if (ended.effect.fault.stale === undefined) return;
-      try {
-        resumeStaleWatch?.();
-      } catch {
-        // Resuming fails if the events that the watch missed have been compacted. End the watch as too old.
-        onGone();
-      }
+      // Resuming fails if the events that the watch missed have been compacted. End the watch as too old.
+      if (!succeeds(() => resumeStaleWatch?.())) onGone();
     },
   };
   const unregister = faults?.registerWatch(watch, triggeredFaults);
@@ -220,10 +217,6 @@ function annotateFaults(request: FastifyRequest, hits: readonly TriggeredRequest
   if (hits.length > 0) request.audit?.annotate(FAULT_ANNOTATION, hits.map(describeHit).join("; "));
 }
 
-interface BufferedResponse {
-  send(): void;
-}
-
 /**
  * Serves a request, but intercepts `reply.send` to hold back the response. If the handler throws or streams its
  * response, the faults cannot apply, and are not counted as triggered.
@@ -232,7 +225,7 @@ async function bufferResponse(
   reply: FastifyReply,
   serve: () => Promise<void>,
   hits: readonly TriggeredRequestFault[],
-): Promise<BufferedResponse | undefined> {
+): Promise<{ send(): void } | undefined> {
   const { send } = reply;
   const originalHeaderNames = new Set(Object.keys(reply.getHeaders()));
   let body: { readonly payload: unknown } | undefined;

@@ -3,7 +3,7 @@
  * pkg/server/healthz.
  */
 import { quote } from "../../api/machinery/field.js";
-import { formatGoFloat } from "../codec/yaml-scalar.js";
+import { goFloat } from "../../api/machinery/go-json.js";
 import { pageNotFound, sendPlainText } from "../transport/plain-text.js";
 import type { NonResourceRequest } from "./non-resource-request.js";
 
@@ -122,7 +122,7 @@ function formatHealthMetrics(results: Iterable<HealthCheckResults>, startSeconds
       "process_start_time_seconds",
       "gauge",
       "[ALPHA] Start time of the process since unix epoch in seconds.",
-      [`process_start_time_seconds ${formatGoFloat(startSeconds)}`],
+      [`process_start_time_seconds ${goFloat(startSeconds)}`],
     ),
   ].join("");
 }

@@ -18,7 +18,7 @@ export interface NegotiatedMediaType {
   readonly pretty?: boolean;
 }
 
-const MEDIA_TYPES: readonly MediaType[] = [
+export const MEDIA_TYPES: readonly MediaType[] = [
   "application/json",
   "application/yaml",
   "application/vnd.kubernetes.protobuf",

@@ -1,6 +1,7 @@
 /** The busybox multi-call binary. */
 import { SystemError } from "../errors.js";
 import type { Program } from "../kernel/program.js";
+import { writeAndReturn } from "../lib/io/write.js";
 import { baseName } from "./files/copying.js";
 
 const FOLDERS = ["/bin", "/sbin", "/usr/bin", "/usr/sbin"];
@@ -30,10 +31,7 @@ export const busybox: Program = async (process) => {
   const path = folders
     .map((folder) => `${folder}/${baseName(name)}`)
     .find((candidate) => files.kind(candidate) === "file");
-  if (path === undefined) {
-    await stderr.write(`${name}: applet not found\n`);
-    return EXIT_NOT_FOUND;
-  }
+  if (path === undefined) return writeAndReturn(stderr, `${name}: applet not found\n`, EXIT_NOT_FOUND);
   try {
     return await process.become([path, ...args]);
   } catch (error) {

@@ -22,9 +22,6 @@ export interface ProcContext {
   now(): number;
   /** The container's start time on the cluster's clock, in milliseconds. */
   readonly startedAt: number;
-  readonly cpus?: number;
-  /** The total memory in bytes. */
-  readonly memory?: number;
   readonly isPrivileged?: boolean;
   /** Whether a seccomp filter applies. */
   readonly hasSeccompFilter?: boolean;
@@ -163,14 +160,14 @@ const constantFile = (value: string | number): ReturnType<typeof generatedFile> 
 const fixedFolder = (entries: FolderContents): FolderNode => generatedFolder(() => entries);
 
 function procEntries(context: ProcContext): FolderContents {
-  const { machine, cpus = CPUS, memory = 16 * 1024 ** 3 } = context;
+  const { machine } = context;
   const processes = machine.processes();
   const uptimeSeconds = (): string => Math.max(0, (context.now() - context.startedAt) / 1000).toFixed(2);
   return {
     ...Object.fromEntries(processes.map((info) => [`${info.pid}`, processFolder(context, info)])),
-    cpuinfo: generatedFile(() => formatCpuinfo(cpus)),
+    cpuinfo: generatedFile(() => formatCpuinfo(CPUS)),
     loadavg: generatedFile(() => `0.00 0.00 0.00 1/${processes.length} ${processes.at(-1)?.pid ?? 0}\n`),
-    meminfo: generatedFile(() => formatMeminfo(memory)),
+    meminfo: generatedFile(() => formatMeminfo(16 * 1024 ** 3)),
     mounts: generatedLink("self/mounts"),
     // The target depends on the process that follows the link.
     self: generatedLink("", (pid) => `${pid}`),
@@ -186,8 +183,8 @@ function procEntries(context: ProcContext): FolderContents {
   };
 }
 
-function sysEntries({ machine, cpus = CPUS }: ProcContext): FolderContents {
-  const online = constantFile(cpus === 1 ? "0" : `0-${cpus - 1}`);
+function sysEntries({ machine }: ProcContext): FolderContents {
+  const online = constantFile(`0-${CPUS - 1}`);
   // Derive the MAC address from the IP address, as Docker does.
   const hex = machine.network.address.split(".").map((part) => Number(part).toString(16).padStart(2, "0"));
   const mac = hex.length === 4 ? ["02", "42", ...hex].join(":") : "02:42:00:00:00:01";

@@ -4,11 +4,6 @@ import type { ProcessFiles } from "../files/files.js";
 import type { ProcessUser } from "../files/node.js";
 import { findMemberGroups, readUsers } from "../files/users.js";
 
-interface ProcessAccount {
-  readonly user: ProcessUser;
-  readonly home: string;
-}
-
 /**
  * Resolves the container's user, groups and home directory from its account files. `imageUid` is the image's default
  * user. Source: containerd pkg/oci WithUser, WithAdditionalGIDs.
@@ -17,7 +12,7 @@ export function resolveAccount(
   { uid, gid, groups = [] }: Pick<ContainerConfig, "uid" | "gid" | "groups">,
   imageUid: number,
   files: ProcessFiles,
-): ProcessAccount {
+): { readonly user: ProcessUser; readonly home: string } {
   const userId = uid ?? imageUid;
   const passwdFields = readUsers(files).find(({ id }) => id === userId)?.fields ?? [];
   const [name = "", _password, _uid, passwdGid = "0", _comment, home = "/"] = passwdFields;

@@ -6,6 +6,7 @@
 import { SystemError } from "../errors.js";
 import type { Program } from "../kernel/program.js";
 import { DEV_NULL } from "../kernel/streams/descriptor.js";
+import { writeAndReturn } from "../lib/io/write.js";
 import { decode } from "../lib/text/encoding.js";
 import { logicalWorkingDir } from "./builtins/folders.js";
 import { setOptions } from "./builtins/settings.js";
@@ -38,10 +39,8 @@ export const continueScript: Program = (process) => {
 
 async function runShell(shell: Shell): Promise<number> {
   const { process } = shell;
-  if (shell.isBash && process.args[1] === "--version") {
-    await process.stdout.write(`GNU bash, version ${shell.get("BASH_VERSION")} (x86_64-pc-linux-gnu)\n`);
-    return 0;
-  }
+  if (shell.isBash && process.args[1] === "--version")
+    return writeAndReturn(process.stdout, `GNU bash, version ${shell.get("BASH_VERSION")} (x86_64-pc-linux-gnu)\n`);
 
   const { args, startup } = extractStartupOptions(process.args);
   // Besides the options of `set`, the command line accepts -c, -i, -l, -s, -h and, except in dash, -E.

@@ -3,6 +3,7 @@
 import type { Process, Program } from "../kernel/program.js";
 import type { Terminal } from "../kernel/streams/descriptor.js";
 import { printingProgram } from "../lib/command-line/complain.js";
+import { writeAndReturn } from "../lib/io/write.js";
 
 const terminalOf = (process: Process): Terminal | undefined => process.descriptors.get(0)?.terminal;
 
@@ -39,18 +40,13 @@ const formatFlag = (name: string, isOn: boolean): string => (isOn ? name : `-${n
 
 export const stty: Program = async (process) => {
   const terminal = terminalOf(process);
-  if (!terminal) {
-    await process.stderr.write("stty: standard input: Not a tty\n");
-    return 1;
-  }
+  if (!terminal) return writeAndReturn(process.stderr, "stty: standard input: Not a tty\n", 1);
 
   const words = process.args.slice(1);
   const { columns, rows, raw, echo } = terminal;
   const state = `${formatFlag("icanon", !raw)} ${formatFlag("echo", echo)}`;
-  if (words.length === 0 || words.includes("-a")) {
-    await process.stdout.write(`speed 38400 baud; rows ${rows}; columns ${columns};\n${state}\n`);
-    return 0;
-  }
+  if (words.length === 0 || words.includes("-a"))
+    return writeAndReturn(process.stdout, `speed 38400 baud; rows ${rows}; columns ${columns};\n${state}\n`);
 
   for (const [i, word] of words.entries()) {
     if (word === "size") await process.stdout.write(`${rows} ${columns}\n`);

@@ -75,12 +75,7 @@ function Service({ of: { key, service, condition, endpoints }, problem, state }:
   );
 }
 
-interface ServicesProps {
-  readonly state: PageState;
-  readonly model: ViewModel;
-}
-
-export function Services({ state, model }: ServicesProps) {
+export function Services({ state, model }: { readonly state: PageState; readonly model: ViewModel }) {
   const { services } = model;
   const [shown, showMoreButton] = usePaging(services, PAGE_SIZE, state.texts);
   return (

@@ -8,6 +8,7 @@ import type { Type } from "../../cel/index.js";
 import { DYN } from "../../cel/types.js";
 import { type FieldError, forbidden, invalid, required } from "../../machinery/field.js";
 import { isDNS1035Label, isDNS1123Subdomain } from "../../machinery/names.js";
+import { CEL_RESERVED_WORDS } from "../apiextensions/rules/escape.js";
 import { builtInKind } from "../builtin.js";
 import type { Kind } from "../kind.js";
 import type { ParamKind, ParamRef, Variable } from "../schema/api/admissionregistration.v1.js";
@@ -59,11 +60,6 @@ export function validateParamKind(paramKind: ParamKind | null | undefined, path:
   ];
 }
 
-const CEL_RESERVED_WORDS = new Set(
-  "true false null in as break const continue else for function if import let loop package namespace return var void while".split(
-    " ",
-  ),
-);
 const isIdentifier = (name: string): boolean => /^[_a-zA-Z][_a-zA-Z0-9]*$/.test(name) && !CEL_RESERVED_WORDS.has(name);
 
 /**

@@ -32,7 +32,7 @@ import { customPrinter } from "./objects/printer.js";
 import { prune } from "./objects/prune.js";
 import { createRuleValidator, ratchetedWarnings } from "./objects/rules.js";
 import { nestedNumber, nestedText, splitFieldPath } from "./objects/scale.js";
-import { type ObjectRules, validateObject, validateObjectUpdate, validateStatusUpdate } from "./objects/validate.js";
+import { type ObjectRules, validateObject, validateStatusUpdate } from "./objects/validate.js";
 import { isMap, type JsonMap } from "./objects/values.js";
 import { toStructural } from "./structural.js";
 
@@ -164,7 +164,7 @@ function makeKind(
     validate: (object, _release, metadataErrors) => validateObject(rules, object, metadataErrors),
     validateUpdate(object, old) {
       const errors = validateObjectMetaUpdate(object.metadata, old.metadata);
-      return [...errors, ...validateObjectUpdate(rules, object, old, errors)];
+      return [...errors, ...validateObject(rules, object, errors, old)];
     },
     warnings: (object, old) => [...ratchetedWarnings(object), ...finalizerWarnings(object, old)],
     // Any change outside the metadata increments the generation. With a status subresource, changes to the status

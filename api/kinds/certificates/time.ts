@@ -3,6 +3,8 @@
  * 2006-01-02 15:04:05: "01" is the month, "15" the hour, and so on. Sources: encoding/asn1 parseUTCTime,
  * parseGeneralizedTime; time Parse.
  */
+
+import { succeeds } from "../../machinery/unless-throws.js";
 import { DerError } from "./der.js";
 
 /** A two-digit field of a time, with its element in a Go layout. */
@@ -133,11 +135,8 @@ function assertValidTime(text: string, { year: yearLayout, seconds, fraction }: 
 
 /** Throws unless the text is a valid UTCTime, with or without seconds. */
 export function checkUTCTime(text: string): void {
-  try {
-    assertValidTime(text, { year: "06", seconds: false, fraction: false });
-  } catch {
-    assertValidTime(text, { year: "06", seconds: true, fraction: false });
-  }
+  if (succeeds(() => assertValidTime(text, { year: "06", seconds: false, fraction: false }))) return;
+  assertValidTime(text, { year: "06", seconds: true, fraction: false });
 }
 
 export const checkGeneralizedTime = (text: string): void =>

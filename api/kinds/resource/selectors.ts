@@ -14,9 +14,8 @@ import type {
   DeviceToleration,
   OpaqueDeviceConfiguration,
 } from "../schema/api/resource.v1.js";
-import { validateOneOf } from "../validation/core.js";
+import { validateOneOf, validateQualifiedName } from "../validation/core.js";
 import { validateEach } from "../validation/each.js";
-import { validateLabelName } from "../validation/metadata.js";
 import { validateList } from "./lists.js";
 import { validateDriverName, validateLabelValue } from "./names.js";
 import { validateSelectorExpression } from "./selector-environment.js";
@@ -77,7 +76,7 @@ export const validateToleration = (
   { key, operator, value = "", effect }: DeviceToleration,
   path: string,
 ): FieldError[] => [
-  ...(key ? validateLabelName(key, `${path}.key`) : []),
+  ...(key ? validateQualifiedName(key, `${path}.key`) : []),
   ...validateOneOf(operator, ["Equal", "Exists"], `${path}.operator`),
   ...(operator === "Equal" ? validateLabelValue(value, `${path}.value`) : []),
   ...(operator === "Exists" && value ? [invalid(`${path}.value`, value, "must be empty for operator `Exists`")] : []),
@@ -85,7 +84,7 @@ export const validateToleration = (
 ];
 
 export function validateTaint(taint: DeviceTaint, path: string): FieldError[] {
-  const errors = validateLabelName(taint.key ?? "", `${path}.key`);
+  const errors = validateQualifiedName(taint.key ?? "", `${path}.key`);
   if (taint.value) errors.push(...validateLabelValue(taint.value, `${path}.value`));
   errors.push(...validateOneOf(taint.effect, EFFECTS, `${path}.effect`));
   return errors;
@@ -113,7 +112,7 @@ export function validateBindingConditions(
   };
   return [
     ...used.flatMap((field) =>
-      validateList(owner[field], `${path}.${field}`, { max: MAX_CONDITIONS }, validateLabelName),
+      validateList(owner[field], `${path}.${field}`, { max: MAX_CONDITIONS }, validateQualifiedName),
     ),
     ...used.flatMap(validateDistinct),
     ...unused.map((field) => invalid(`${path}.${field}`, owner[field], `${field} are required to use ${used[0]}`)),

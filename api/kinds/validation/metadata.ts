@@ -45,10 +45,6 @@ const PROPAGATION_FINALIZERS = ["orphan", "foregroundDeletion"];
 const corrected = (error: FieldError, replace: () => FieldError | FieldError[]): FieldError =>
   withFeatureRevision("CorrectedValidationErrors", error, replace);
 
-export function validateLabelName(name: string, path: string): FieldError[] {
-  return validateQualifiedName(name, path);
-}
-
 /**
  * Returns a map's keys in sorted order, so that errors have a stable order (upstream's is random). The sort is skipped
  * if the keys are already sorted, as they are in decoded objects.
@@ -138,10 +134,6 @@ function checkOwners(owners: readonly OwnerReference[], list: FieldReport): void
     const detail = `Only one reference can have Controller set to true. Found "true" in references for ${rivals}`;
     list.invalid("", owners.map(printReference), detail);
   });
-}
-
-export function validateFinalizerName(name: string, path: string): FieldError[] {
-  return validateQualifiedName(name, path);
 }
 
 const PRINTABLE_ASCII = /^[ -~]*$/;

@@ -12,6 +12,7 @@ import {
   type ResourceList,
 } from "../../../api/kinds/resource-list.js";
 import type { LimitRange, PersistentVolumeClaim, ResourceQuota } from "../../../api/kinds/schema/api/core.v1.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import { admitsClaim } from "../../../server/pipeline/admission/limitranger.js";
 import { isAdmissionPolicy, isPolicy } from "../../manifests/dependencies.js";
 import { isBuiltIn } from "../../manifests/groups.js";
@@ -64,11 +65,8 @@ export function orderWrites(
     const inScope = objects.filter(({ metadata }) => !namespace || metadata.namespace === namespace);
     const stage = stageOf(policy);
     const later = inScope.filter((object) => stageOf(object) > stage && !isAdmissionPolicy(object));
-    try {
-      if (mayRefuse(policy, later, inScope)) stages.set(identityOf(policy), STAGES.last);
-    } catch {
-      // An edited file is malformed. The server reports that, with the field.
-    }
+    // This throws if an edited file is malformed. The server reports that, with the field.
+    if (unlessThrows(() => mayRefuse(policy, later, inScope))) stages.set(identityOf(policy), STAGES.last);
   }
   return sortByInstallOrder(items, ({ object }) => stageOf(object));
 }

@@ -66,18 +66,13 @@ export function assertKubeletResponds({ streamingRuntime }: CallContext, { metad
     );
 }
 
-interface PodTarget {
-  readonly pod: CorePod;
-  readonly target: ContainerReference;
-}
-
 /** Returns the named container, or the one that kubectl would choose. */
 export async function findContainer(
   context: CallContext,
   reference: string | ObjectLike,
   namespace: string | undefined,
   container: string | undefined,
-): Promise<PodTarget> {
+): Promise<{ readonly pod: CorePod; readonly target: ContainerReference }> {
   const pod = await resolvePod(context, reference, namespace);
   const { name = "", namespace: podNamespace = "", uid = "", annotations } = pod.metadata;
   const chosen = resolveContainer(

@@ -3,6 +3,7 @@
  * pkg/controller/volume/vacprotection.
  */
 
+import { attributesClasses } from "../../../api/kinds/core/resourcequota/usage/claims.js";
 import type { Controller } from "../../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
@@ -19,13 +20,8 @@ const FINALIZER = "kubernetes.io/vac-protection";
 const INDEX = "volume.attributesclass";
 
 /** Returns the names of a claim's requested, current and target VolumeAttributesClasses. */
-export function claimClasses({ spec, status }: Pick<PersistentVolumeClaim, "spec" | "status">): string[] {
-  const names = [
-    spec?.volumeAttributesClassName,
-    status?.currentVolumeAttributesClassName,
-    status?.modifyVolumeStatus?.targetVolumeAttributesClassName,
-  ];
-  return [...new Set(names.flatMap((name) => name || []))];
+export function claimClasses(claim: Pick<PersistentVolumeClaim, "spec" | "status">): string[] {
+  return [...new Set(attributesClasses(claim))];
 }
 
 const volumeClasses = ({ spec }: PersistentVolume): string[] =>

@@ -3,17 +3,12 @@ import { BUDGETS, inSteps } from "../../../api/machinery/budgets.js";
 import type { ActivityTracker, Clock } from "../../../client/component/types.js";
 import type { InitScripts } from "../../../simulation/container/index.js";
 import type { FirstStartSign, FirstStartWatch, WaitTerms } from "../../pod/first-start.js";
+import type { ContainerProgram } from "../../pod/program.js";
 
 /** Both limits are for one run, so endless scripts delay only one copy. */
 const MAX_STEPS = inSteps(BUDGETS.firstStart);
 const MAX_SLEEP_MS = 60_000;
 const SLEEP_POLL_MS = 250;
-
-interface SimulatedProgram {
-  readonly hasExited: boolean;
-  readonly isFrozen: boolean;
-  whenExited(): Promise<void>;
-}
 
 export class SimulatedFirstStart implements FirstStartWatch {
   readonly isFirstRun = true;
@@ -22,7 +17,7 @@ export class SimulatedFirstStart implements FirstStartWatch {
   private sleeping: Promise<void> | undefined;
 
   constructor(
-    private readonly program: SimulatedProgram,
+    private readonly program: Pick<ContainerProgram, "hasExited" | "isFrozen" | "whenExited">,
     private readonly scripts: InitScripts,
     private readonly cluster: { readonly clock: Clock; readonly activity: Pick<ActivityTracker, "whenBlocked"> },
   ) {}

@@ -46,11 +46,6 @@ function listCodePaths(word: string, { loader }: Interpreter): string[] {
   return value && loader?.test(option) ? value.split(":") : [];
 }
 
-interface CodeSources {
-  isInVolume(file: string): boolean;
-  readonly hasStdin: boolean;
-}
-
 /**
  * Whether the manifest's words, which follow the user's, give an interpreter inline code, a volume's script or code on
  * standard input. Whatever follows the script is that script's own business: `node server.js -p 80` has no code.
@@ -58,7 +53,7 @@ interface CodeSources {
 export function suppliesCode(
   usersWords: readonly string[],
   manifestWords: readonly string[],
-  { isInVolume, hasStdin }: CodeSources,
+  { isInVolume, hasStdin }: { isInVolume(file: string): boolean; readonly hasStdin: boolean },
 ): boolean {
   // The interpreter may follow a wrapper, as in `uv run python`.
   const interpreters = usersWords.map(findInterpreter);

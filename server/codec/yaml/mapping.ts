@@ -3,8 +3,8 @@
 import { DecodeError } from "../../../api/machinery/decode-error.js";
 import { setOwnProperty } from "../../../api/machinery/exact.js";
 import { quote } from "../../../api/machinery/field.js";
+import { goFloat } from "../../../api/machinery/go-json.js";
 import { NumberText } from "../../../api/machinery/json.js";
-import { formatGoFloat } from "../yaml-scalar.js";
 import { formatGoSyntax, isFloat, type YamlScalar } from "./resolve.js";
 
 /** A mapping key with its YAML type. The keys `1` and `"1"` differ in YAML, but become the same key in JSON. */
@@ -39,7 +39,7 @@ function formatFloat32(value: number): string {
   }
   for (let digits = 1; ; digits++) {
     const rounded = Number(single.toPrecision(digits));
-    if (Math.fround(rounded) === single) return formatGoFloat(rounded);
+    if (Math.fround(rounded) === single) return goFloat(rounded);
   }
 }
 

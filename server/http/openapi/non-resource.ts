@@ -1,5 +1,5 @@
+import { MEDIA_TYPES } from "../negotiate.js";
 import type { OpenApiOperation } from "./model.js";
-import { MEDIA_TYPES } from "./routes.js";
 
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
 

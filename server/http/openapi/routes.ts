@@ -6,18 +6,10 @@ import { ALL_VERBS, type Kind, type Verb } from "../../../api/kinds/kind.js";
 import { findDefinitionName } from "../../../api/kinds/schema/index.js";
 import { BUILT_IN_PATCH_TYPES } from "../../pipeline/verbs/patch.js";
 import { getSubresourceView } from "../../pipeline/write/strategy.js";
+import { MEDIA_TYPES } from "../negotiate.js";
 import { type OpenApiMethod, type OpenApiOperation, type Param, type Payload, STATUS_DESCRIPTIONS } from "./model.js";
 import { metaParams, objectParams, type ParamDescriptionLookup, pathParam, prettyParam } from "./options.js";
 
-/**
- * The media types of responses. `STREAM_TYPES` adds those of watch events. Source: negotiation.MediaTypesForSerializer
- * with the default serializers.
- */
-export const MEDIA_TYPES: readonly string[] = [
-  "application/json",
-  "application/yaml",
-  "application/vnd.kubernetes.protobuf",
-];
 const STREAM_TYPES: readonly string[] = [
   ...MEDIA_TYPES,
   "application/json;stream=watch",

@@ -6,7 +6,7 @@ import { mayChangeOwners } from "../../files/capabilities.js";
 import type { Handle, ProcessFiles } from "../../files/files.js";
 import type { Stat } from "../../files/node.js";
 import type { Process } from "../../kernel/program.js";
-import { printError, reportWriteError, tryOrReport } from "../../lib/command-line/complain.js";
+import { printErrorAndReturn, reportWriteError, tryOrReport } from "../../lib/command-line/complain.js";
 import { type FolderVisit, visitFolder } from "./loops.js";
 
 const CHUNK_BYTES = 262_144;
@@ -134,10 +134,7 @@ async function copyFolder(
   else if (visit?.loopStart) problem = `cannot copy cyclic symbolic link '${from}'`;
   else if (existing && files.kind(to) !== "directory") problem = `target '${to}' is not a directory`;
   else if (isBelow(files, to, from)) problem = `recursion detected, omitting directory '${from}'`;
-  if (problem) {
-    await printError(process, problem);
-    return 1;
-  }
+  if (problem) return printErrorAndReturn(process, problem, 1);
 
   const names = await tryOrReport(process, `can't create directory '${to}'`, () => {
     // Give the owner full access while the folder is filled. Its final mode is set below.
@@ -189,10 +186,7 @@ export async function copy(process: Process, from: string, to: string, options: 
 
   const isSameFile =
     existing && files.kind(to) && files.stat(to).inode === stat.inode && files.real(to) === files.real(from);
-  if (isSameFile) {
-    await printError(process, `'${from}' and '${to}' are the same file`);
-    return 1;
-  }
+  if (isSameFile) return printErrorAndReturn(process, `'${from}' and '${to}' are the same file`, 1);
   if (existing && (options.noClobber || (options.onlyIfNewer && existing.modified >= stat.modified))) return 0;
 
   await options.onCopied?.(from, to);
@@ -244,10 +238,7 @@ async function removeOrThrow(process: Process, path: string, options: RemoveOpti
   const isFolder = stat.kind === "directory";
   if (isFolder) {
     if (options.recursive) return removeRecursively(process, path, options);
-    if (!options.emptyFolders) {
-      await printError(process, `'${path}' is a directory`);
-      return 1;
-    }
+    if (!options.emptyFolders) return printErrorAndReturn(process, `'${path}' is a directory`, 1);
     files.removeFolder(path);
   } else {
     if (options.confirm && !(await options.confirm(`remove '${path}'? `))) return 0;

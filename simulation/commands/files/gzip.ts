@@ -1,7 +1,7 @@
 import { createGunzip, createGzip } from "node:zlib";
 import { SystemError, WriteError } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
-import { printError } from "../../lib/command-line/complain.js";
+import { printError, printErrorAndReturn } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
 import { openInput, openOutputFile, readChunks } from "../../lib/io/streams.js";
 import { streamThroughZlib, ZipError } from "./zip.js";
@@ -67,8 +67,7 @@ async function convertOrReport(process: Process, path: string, options: CommandO
     return 0;
   } catch (error) {
     if (error instanceof WriteError || !(error instanceof ZipError || error instanceof SystemError)) throw error;
-    await printError(process, error instanceof ZipError ? error.message : `${path}: ${error.message}`);
-    return 1;
+    return printErrorAndReturn(process, error instanceof ZipError ? error.message : `${path}: ${error.message}`, 1);
   }
 }
 

@@ -5,8 +5,9 @@ import { memoryVolume } from "../../files/memory.js";
 import { checkCapability } from "../../kernel/capabilities.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
-import { printError } from "../../lib/command-line/complain.js";
+import { printError, printErrorAndReturn } from "../../lib/command-line/complain.js";
 import { CommandError, readOptions } from "../../lib/command-line/options.js";
+import { writeAndReturn } from "../../lib/io/write.js";
 
 /** The default size of a tmpfs. It stands for half of the machine's memory, which is Linux's default. */
 const DEFAULT_TMPFS_SIZE = 4 * 1024 ** 3;
@@ -33,10 +34,7 @@ export const mount: Program = async (process) => {
   const [device, path] = options.operands;
   const type = options.value("t");
   const mountOptions = options.value("o") ?? "";
-  if (device === undefined) {
-    await process.stdout.write(formatMounts(process, type));
-    return 0;
-  }
+  if (device === undefined) return writeAndReturn(process.stdout, formatMounts(process, type));
   if (!checkCapability(process, "SYS_ADMIN", "mount")) throw new CommandError("permission denied (are you root?)");
   if (path === undefined) throw new CommandError(`can't find ${device} in /etc/fstab`);
 
@@ -53,8 +51,7 @@ export const mount: Program = async (process) => {
     return 0;
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    await printError(process, `mounting ${device} on ${path} failed: ${error.message}`);
-    return EXIT_MOUNT_FAILED;
+    return printErrorAndReturn(process, `mounting ${device} on ${path} failed: ${error.message}`, EXIT_MOUNT_FAILED);
   }
 };
 

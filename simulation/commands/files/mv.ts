@@ -3,7 +3,7 @@ import type { ProcessFiles } from "../../files/files.js";
 import type { Stat } from "../../files/node.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
-import { forEachOperand, printError } from "../../lib/command-line/complain.js";
+import { forEachOperand, printErrorAndReturn } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
 import { confirm } from "./confirm.js";
 import { baseName, copy, join, lstatIfExists, remove } from "./copying.js";
@@ -47,10 +47,8 @@ async function movePath(
   const { files } = process;
   const source = files.lstat(from);
   const target = lstatIfExists(files, to);
-  if (withGnu && target?.inode === source.inode && files.real(from) === files.real(to)) {
-    await printError(process, `'${from}' and '${to}' are the same file`);
-    return 1;
-  }
+  if (withGnu && target?.inode === source.inode && files.real(from) === files.real(to))
+    return printErrorAndReturn(process, `'${from}' and '${to}' are the same file`, 1);
   if (target && keepsTarget(options, source, target)) return 0;
   if (target && options.has("i") && !(await confirm(process, `overwrite '${to}'? `))) return 0;
 
@@ -58,10 +56,7 @@ async function movePath(
   const isRenamed = tryRename(files, from, to);
   if (!isRenamed) {
     const mismatch = target && describeKindMismatch(source, target);
-    if (mismatch) {
-      await printError(process, mismatch);
-      return 1;
-    }
+    if (mismatch) return printErrorAndReturn(process, mismatch, 1);
     code = await copyAndRemove(process, from, to);
   }
   if (options.has("v")) await process.stdout.write(`${withGnu ? "renamed " : ""}'${from}' -> '${to}'\n`);

@@ -2,14 +2,9 @@ import type { Process, Program } from "../../kernel/program.js";
 import { readOptions } from "../../lib/command-line/options.js";
 import { join } from "./copying.js";
 
-interface TreeTotals {
-  folders: number;
-  files: number;
-}
-
 interface Drawing {
   readonly process: Process;
-  readonly count: TreeTotals;
+  readonly count: { folders: number; files: number };
   readonly showsHidden: boolean;
   readonly isFoldersOnly: boolean;
   readonly maxDepth: number;

@@ -14,6 +14,7 @@ import {
 } from "../../lib/dns/message.js";
 import { reportLookup, resolverConfig, sendDnsQuery } from "../../lib/dns/resolver.js";
 import { failureOf, isOutage, type QueryOutcome, searchName } from "../../lib/dns/search.js";
+import { writeAndReturn } from "../../lib/io/write.js";
 import { strftime } from "../../lib/text/dates.js";
 import { parseNslookupArgs, recordText, resolveNameServer, warnOfIgnoredTiming } from "./dns-request.js";
 
@@ -153,10 +154,7 @@ export const dig: Program = async (process) => {
   for (const [name, type] of queries) {
     const asked = flags.has("search") ? name : toFqdn(name);
     const found = address === undefined ? undefined : await queryWithSearch(process, asked, type, address);
-    if (!found?.answer || address === undefined) {
-      await process.stdout.write(NO_ANSWER);
-      return NO_REPLY_EXIT_CODE;
-    }
+    if (!found?.answer || address === undefined) return writeAndReturn(process.stdout, NO_ANSWER, NO_REPLY_EXIT_CODE);
     const { answer } = found;
     if (type === "A") reportLookup(process, asked, [found]);
     let text: string;
@@ -198,10 +196,7 @@ export const host: Program = async (process) => {
   const forwardTypes: readonly RecordType[] = process.args.includes("-t") ? [type] : ["A", "AAAA"];
   const types: readonly RecordType[] = ptrName ? ["PTR"] : forwardTypes;
   const { first, records } = await queryTypes(process, ptrName ?? name, types);
-  if (!first.answer) {
-    await process.stdout.write(NO_ANSWER);
-    return 1;
-  }
+  if (!first.answer) return writeAndReturn(process.stdout, NO_ANSWER, 1);
   if (types[0] === "A") reportLookup(process, name, [first]);
 
   const { rcode } = first.answer;

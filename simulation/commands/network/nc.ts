@@ -4,7 +4,7 @@ import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { readableDescriptor, writableDescriptor } from "../../kernel/streams/descriptor.js";
 import { toByteSink, toByteSource } from "../../kernel/streams/node-streams.js";
-import { printError } from "../../lib/command-line/complain.js";
+import { printError, printErrorAndReturn } from "../../lib/command-line/complain.js";
 import { parseDuration } from "../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
 import { resolveAddresses } from "../../lib/dns/resolver.js";
@@ -65,10 +65,7 @@ async function relayUdp(
   command: readonly string[],
 ): Promise<number> {
   const [address] = await resolveAddresses(process, host);
-  if (address === undefined) {
-    await printError(process, `bad address '${host}'`);
-    return 1;
-  }
+  if (address === undefined) return printErrorAndReturn(process, `bad address '${host}'`, 1);
   const stream = connectUdp(process, address, port);
   const connection = wrapConnection(process, stream, address);
   try {

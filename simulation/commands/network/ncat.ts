@@ -3,6 +3,7 @@ import type { Program } from "../../kernel/program.js";
 import { withErrorReporting } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
 import { readChunks } from "../../lib/io/streams.js";
+import { writeAndReturn } from "../../lib/io/write.js";
 import { type ClientConnection, connect, HostUnreachableError, NameResolutionError } from "../../lib/net/connection.js";
 import { listen, parsePort, relayStdio } from "./nc.js";
 
@@ -32,14 +33,9 @@ export const ncat: Program = withErrorReporting(async (process) => {
   try {
     connection = await connect(process, host, parsePort(port));
   } catch (error) {
-    if (error instanceof NameResolutionError) {
-      await stderr.write(`Ncat: Could not resolve hostname "${host}": ${error.reason}. QUITTING.\n`);
-      return 2;
-    }
-    if (error instanceof HostUnreachableError) {
-      await stderr.write(`Ncat: ${error.message}.\n`);
-      return 1;
-    }
+    if (error instanceof NameResolutionError)
+      return writeAndReturn(stderr, `Ncat: Could not resolve hostname "${host}": ${error.reason}. QUITTING.\n`, 2);
+    if (error instanceof HostUnreachableError) return writeAndReturn(stderr, `Ncat: ${error.message}.\n`, 1);
     throw error;
   }
 

@@ -1,6 +1,6 @@
 /** Implements both versions of busybox's `nslookup`: the current one (1.29 and later), and the one in older images. */
 import type { Process, Program } from "../../kernel/program.js";
-import { printError } from "../../lib/command-line/complain.js";
+import { printErrorAndReturn } from "../../lib/command-line/complain.js";
 import { DnsError, type LookupAnswer, type RecordType, rcodeName, reverseName } from "../../lib/dns/message.js";
 import {
   isAddress,
@@ -59,8 +59,7 @@ export const nslookup: Program = async (process) => {
     );
   } catch (error) {
     if (!(error instanceof DnsError)) throw error;
-    await printError(process, `invalid name '${request.name}'`);
-    return 1;
+    return printErrorAndReturn(process, `invalid name '${request.name}'`, 1);
   }
   const replies = queries.flatMap(({ name, answer }) => (answer ? { name, answer } : []));
   if (address === undefined || replies.length === 0) {
@@ -91,17 +90,13 @@ export const nslookup128: Program = async (process) => {
   const address = await resolveNameServer(process, server);
   const formatAddress = async (ip: string, i: number): Promise<string> =>
     `Address ${i + 1}: ${[ip, await reverseLookUp(process, ip)].filter(Boolean).join(" ")}\n`;
-  if (address === undefined) {
-    await printError(process, `can't resolve '${server ?? "(null)"}'`);
-    return 1;
-  }
+  if (address === undefined) return printErrorAndReturn(process, `can't resolve '${server ?? "(null)"}'`, 1);
   await process.stdout.write(`Server:    ${server ?? address}\n${await formatAddress(address, 0)}\n`);
 
   const found = isAddress(name) ? [name] : await resolveAddresses(process, name);
   if (found.length === 0) {
     await warnOfIgnoredTiming(process);
-    await printError(process, `can't resolve '${name}'`);
-    return 1;
+    return printErrorAndReturn(process, `can't resolve '${name}'`, 1);
   }
   const lines: string[] = [];
   for (const [i, ip] of found.entries()) lines.push(await formatAddress(ip, i));

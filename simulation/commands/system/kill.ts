@@ -5,6 +5,7 @@ import type { Process, Program } from "../../kernel/program.js";
 import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
 import { printError } from "../../lib/command-line/complain.js";
 import { UsageError } from "../../lib/command-line/options.js";
+import { writeAndReturn } from "../../lib/io/write.js";
 import { sendSignal, splitSignal } from "../../lib/process/signals.js";
 import { shortName } from "./ps.js";
 
@@ -39,10 +40,7 @@ function listSignals(words: readonly string[]): string {
 
 /** Implements the `kill` program, and `killall -l`. */
 async function runKill(process: Process, words: readonly string[]): Promise<number> {
-  if (words[0] === "-l") {
-    await process.stdout.write(listSignals(words.slice(1)));
-    return 0;
-  }
+  if (words[0] === "-l") return writeAndReturn(process.stdout, listSignals(words.slice(1)));
   const { signal, rest } = parseSignalArgs(words);
   if (rest.length === 0) throw new UsageError("you need to specify whom to kill");
   let code = 0;

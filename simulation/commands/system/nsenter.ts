@@ -5,7 +5,7 @@
 import { checkCapability } from "../../kernel/capabilities.js";
 import { waitForChild } from "../../kernel/child.js";
 import type { Program } from "../../kernel/program.js";
-import { printError } from "../../lib/command-line/complain.js";
+import { printErrorAndReturn } from "../../lib/command-line/complain.js";
 import { startOrReport } from "./wrappers.js";
 
 /** Namespace options, such as `-m` or `--mount=/rootfs/proc/1/ns/mnt`. Only the mount namespace has an effect. */
@@ -47,17 +47,13 @@ function parseArguments(args: readonly string[]): NsenterOptions {
 export const nsenter: Program = async (process) => {
   const { namespacePath, command } = parseArguments(process.args.slice(1));
   const args = command.length > 0 ? command : [process.env.get("SHELL") || "/bin/sh", "-i"];
-  if (namespacePath !== undefined && !checkCapability(process, "SYS_ADMIN", "nsenter")) {
-    await printError(process, `can't open '${namespacePath}': Permission denied`);
-    return 1;
-  }
+  if (namespacePath !== undefined && !checkCapability(process, "SYS_ADMIN", "nsenter"))
+    return printErrorAndReturn(process, `can't open '${namespacePath}': Permission denied`, 1);
 
   // In a path such as /rootfs/proc/1/ns/mnt, the part before /proc is where the node's disk is mounted.
   const [, root, pid] = /^(.*)\/proc\/(\w+)\/ns\/mnt$/s.exec(namespacePath ?? "") ?? [];
-  if (namespacePath !== undefined && (root === undefined || !process.files.kind(`${root}/proc/${pid}`))) {
-    await printError(process, `can't open '${namespacePath}': No such file or directory`);
-    return 1;
-  }
+  if (namespacePath !== undefined && (root === undefined || !process.files.kind(`${root}/proc/${pid}`)))
+    return printErrorAndReturn(process, `can't open '${namespacePath}': No such file or directory`, 1);
 
   const child = await startOrReport(process, args, root ? process.files.onNode(root) : undefined);
   // A number is the exit code for a command that could not be started.

@@ -3,6 +3,7 @@
 import type { ContainerGPU } from "../../container/index.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
+import { writeAndReturn } from "../../lib/io/write.js";
 import { parseTimeZone, strftime } from "../../lib/text/dates.js";
 
 const VERSION = "570.124.06";
@@ -105,10 +106,7 @@ export const createNvidiaSmi =
   (gpus: readonly ContainerGPU[]): Program =>
   async (process) => {
     const output = buildOutput(process, gpus);
-    if ("error" in output) {
-      await process.stdout.write(`${output.error}\n`);
-      return 2;
-    }
+    if ("error" in output) return writeAndReturn(process.stdout, `${output.error}\n`, 2);
     await process.stdout.write(output.lines.map((line) => `${line}\n`).join(""));
     return 0;
   };

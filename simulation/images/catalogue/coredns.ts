@@ -3,6 +3,7 @@
 import type { PodNames } from "../../kernel/network/stack.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { reportServer } from "../../kernel/server-report.js";
+import { writeAndReturn } from "../../lib/io/write.js";
 import { serveHttp } from "../../lib/net/http-server.js";
 import { acceptConnections } from "../../lib/net/listener.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
@@ -63,10 +64,7 @@ export const coredns: Program = async (process) => {
   // If the Corefile uses something that mockube does not support, treat CoreDNS as not simulated instead of failing.
   if (serverOrError === undefined || (typeof serverOrError === "string" && serverOrError.includes("is not supported")))
     return unsimulatedProgram(process);
-  if (typeof serverOrError === "string") {
-    await process.stdout.write(`${serverOrError}\n`);
-    return 1;
-  }
+  if (typeof serverOrError === "string") return writeAndReturn(process.stdout, `${serverOrError}\n`, 1);
 
   await reportServer(process, {
     ignored: process.args.flatMap((word) => /^--?(?!conf\b)[a-z][\w.]*/.exec(word) ?? []),

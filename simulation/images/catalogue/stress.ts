@@ -4,6 +4,7 @@ import { canonicalQuantity, isQuantity, quantityValue } from "../../../api/machi
 import { executable, folder } from "../../files/layer.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
+import { writeAndReturn } from "../../lib/io/write.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
 import { FlagError, parseGoFlags } from "../../servers/go/flags.js";
 import { writeKlog } from "../../servers/go/log.js";
@@ -69,10 +70,7 @@ const stress: Program = async (process) => {
   const inform = async (text: string): Promise<void> => {
     if (!options.has("quiet")) await process.stdout.write(`stress: info: [${process.pid}] ${text}\n`);
   };
-  if (!WORKERS.some(count)) {
-    await process.stdout.write("Usage: stress [OPTION [ARG]] ...\n");
-    return 0;
-  }
+  if (!WORKERS.some(count)) return writeAndReturn(process.stdout, "Usage: stress [OPTION [ARG]] ...\n");
 
   await inform(`dispatching hogs: ${WORKERS.map((name) => `${count(name)} ${name}`).join(", ")}`);
   await warnOfIgnored(

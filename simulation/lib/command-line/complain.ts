@@ -15,6 +15,12 @@ export function printError(process: Process, text: string, suffix = ""): Promise
   return process.stderr.write(`${name}: ${isGnu(process.files) ? toGnuMessage(name, text) : text}\n${suffix}`);
 }
 
+/** Prints an error as `printError` does, and returns the given exit code. */
+export async function printErrorAndReturn(process: Process, text: string, code: number): Promise<number> {
+  await printError(process, text);
+  return code;
+}
+
 /** Prints a failed write in the command's own words, followed by `suffix`. Returns the command's exit code. */
 export async function reportWriteError(process: Process, error: WriteError, suffix = ""): Promise<number> {
   const { text, exitCode } = describeWriteError(commandName(process), isGnu(process.files), error);

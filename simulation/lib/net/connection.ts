@@ -124,11 +124,6 @@ export async function dial(process: Process, address: string, port: number, isWa
   }
 }
 
-interface DialResult {
-  readonly stream: Duplex;
-  readonly address: string;
-}
-
 /** Connects to the first address of a host that answers. Throws NameResolutionError or HostUnreachableError. */
 export async function dialHost(
   process: Process,
@@ -136,7 +131,7 @@ export async function dialHost(
   port: number,
   onAttempt = async (_address: string): Promise<void> => {},
   isWanted?: () => boolean,
-): Promise<DialResult> {
+): Promise<{ readonly stream: Duplex; readonly address: string }> {
   const hostWithoutBrackets = host.replace(/^\[(.*)\]$/, "$1");
   const addresses = await requireAddresses(process, hostWithoutBrackets);
 

@@ -7,6 +7,7 @@ import { singleQuote } from "../../../api/machinery/single-quote.js";
 import { SystemError } from "../../errors.js";
 import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
 import { openInput, readAll } from "../../lib/io/streams.js";
+import { writeAndReturn } from "../../lib/io/write.js";
 import { decode } from "../../lib/text/encoding.js";
 import { ShellError, ShellExit, ShellSyntaxError } from "../errors.js";
 import { runScriptText } from "../interpreter/source.js";
@@ -173,10 +174,7 @@ function formatTraps(shell: Shell): string {
 
 export const trap: ShellBuiltin = async (shell, args) => {
   const words = args.slice(args[1] === "--" ? 2 : 1);
-  if (words.length === 0 || words[0] === "-p") {
-    await shell.process.stdout.write(formatTraps(shell));
-    return 0;
-  }
+  if (words.length === 0 || words[0] === "-p") return writeAndReturn(shell.process.stdout, formatTraps(shell));
   // The action is omitted if there is only one argument, or if the first argument is a number. The traps are then
   // reset, as with the action `-`.
   const [action, ...events] = words.length === 1 || /^\d+$/.test(words[0]) ? ["-", ...words] : words;

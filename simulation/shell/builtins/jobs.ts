@@ -4,6 +4,7 @@
  */
 
 import { describeSignal, parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
+import { writeAndReturn } from "../../lib/io/write.js";
 import { sendSignal, splitSignal } from "../../lib/process/signals.js";
 import { ShellError } from "../errors.js";
 import { formatJobLine, waitInForeground } from "../interactive/foreground.js";
@@ -171,10 +172,7 @@ function printKillFailure(shell: Shell, word: string, pid: number): Promise<void
 }
 
 export const kill: ShellBuiltin = async (shell, args) => {
-  if (args[1] === "-l") {
-    await shell.process.stdout.write(formatSignalNames(args[2]));
-    return 0;
-  }
+  if (args[1] === "-l") return writeAndReturn(shell.process.stdout, formatSignalNames(args[2]));
 
   const { name, rest: words } = splitSignal(args.slice(1));
   // Signal 0 only checks that the process exists.

@@ -8,11 +8,6 @@ import { type MapGroup, type MapSection, POD_ROW_HEIGHT } from "./groups.js";
 type RowCard = Omit<MapCard, "height">;
 const withHeight = (card: RowCard): MapCard => ({ ...card, height: POD_ROW_HEIGHT });
 
-interface StorageCards {
-  readonly claims: readonly MapCard[];
-  readonly volumes: readonly MapCard[];
-}
-
 /** Above this count, cards for unused storage are collapsed into one card. */
 const MAX_UNUSED_CARDS = 12;
 
@@ -60,7 +55,7 @@ export function placeStorage(
   { volumes: { claims, unbound } }: ViewModel,
   groups: readonly MapGroup[],
   unusedTop: number,
-): StorageCards {
+): { readonly claims: readonly MapCard[]; readonly volumes: readonly MapCard[] } {
   const { cards, placed } = placeClaimsBesidePods(groups);
   const unused = claims.filter(({ key }) => !placed.has(key)).map(({ key }) => key);
   const claimCards = [...cards, ...stackCards("claims", unused, unusedTop)];

@@ -22,29 +22,15 @@ export interface ObjectRules {
   readonly validateRules?: (object: ApiObject, old?: ApiObject) => readonly FieldError[];
 }
 
-/** Validates a new object, whose metadata the caller has already validated. */
+/**
+ * Validates an object, whose metadata the caller has already validated. On an update, errors in values that are the
+ * same in `old` are tolerated.
+ */
 export function validateObject(
   rules: ObjectRules,
   object: ApiObject,
   metadataErrors: readonly FieldError[] = [],
-): FieldError[] {
-  const { schema, scale } = rules;
-  const errors = [
-    ...validateSchema(object, schema),
-    ...validateScaleSpec(object, scale),
-    ...validateScaleStatus(object, scale),
-    ...validateEmbedded(object, schema),
-    ...validateListTypes(object, schema),
-  ];
-  return addCelErrors(errors, rules, metadataErrors, object);
-}
-
-/** Validates a changed object. Errors in unchanged values are tolerated. */
-export function validateObjectUpdate(
-  rules: ObjectRules,
-  object: ApiObject,
-  old: ApiObject,
-  metadataErrors: readonly FieldError[] = [],
+  old?: ApiObject,
 ): FieldError[] {
   const { schema, scale } = rules;
   const errors = [
@@ -52,7 +38,7 @@ export function validateObjectUpdate(
     ...validateScaleSpec(object, scale),
     ...validateScaleStatus(object, scale),
     ...validateEmbedded(object, schema),
-    ...newDuplicates(object, old, schema),
+    ...(old ? newDuplicates(object, old, schema) : validateListTypes(object, schema)),
   ];
   return addCelErrors(errors, rules, metadataErrors, object, old);
 }

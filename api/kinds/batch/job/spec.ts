@@ -70,12 +70,9 @@ function validateCompletionMode(spec: JobSpec, path: string): FieldError[] {
   if (mode !== undefined && mode !== "NonIndexed")
     return [notSupported(`${path}.completionMode`, mode, COMPLETION_MODES)];
 
-  const errors: FieldError[] = [];
-  for (const field of ["backoffLimitPerIndex", "maxFailedIndexes"] as const) {
-    if (spec[field] !== undefined)
-      errors.push(invalid(`${path}.${field}`, spec[field], "requires indexed completion mode"));
-  }
-  return errors;
+  return (["backoffLimitPerIndex", "maxFailedIndexes"] as const)
+    .filter((field) => spec[field] !== undefined)
+    .map((field) => invalid(`${path}.${field}`, spec[field], "requires indexed completion mode"));
 }
 
 /**

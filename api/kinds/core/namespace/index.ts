@@ -6,8 +6,8 @@ import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { Namespace } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
+import { validateQualifiedName } from "../../validation/core.js";
 import {
-  validateFinalizerName,
   validateKubeFinalizerName,
   validateKubeObjectMeta,
   validateKubeObjectMetaUpdate,
@@ -29,7 +29,7 @@ function defaults(object: Namespace): void {
 }
 
 const finalizerErrors = (name: string, path: string): FieldError[] => [
-  ...validateFinalizerName(name, path),
+  ...validateQualifiedName(name, path),
   ...validateKubeFinalizerName(name, path),
 ];
 

@@ -18,7 +18,6 @@ import {
   validateImmutableType,
   validateKubeObjectMeta,
   validateKubeObjectMetaUpdate,
-  validateLabelName,
 } from "../../validation/metadata.js";
 import { deprecatedNodeLabel } from "../../validation/node-labels.js";
 
@@ -47,7 +46,7 @@ function validateTopologyTerm(term: TopologySelectorTerm, path: string): FieldEr
       if (isRepeatedValue[j]) errors.push(duplicate(`${itemPath}.values[${j}]`, value));
     }
 
-    errors.push(...validateLabelName(requirement.key ?? "", `${itemPath}.key`));
+    errors.push(...validateQualifiedName(requirement.key ?? "", `${itemPath}.key`));
     if (seenKeys.has(requirement.key)) errors.push(duplicate(`${itemPath}.key`, requirement.key));
     seenKeys.add(requirement.key);
   }

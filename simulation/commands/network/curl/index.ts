@@ -6,6 +6,7 @@ import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import { parseDuration } from "../../../lib/command-line/numbers.js";
 import type { CommandOptions } from "../../../lib/command-line/options.js";
 import { openOutputFile } from "../../../lib/io/streams.js";
+import { writeAndReturn } from "../../../lib/io/write.js";
 import {
   HostUnreachableError,
   NameResolutionError,
@@ -328,10 +329,7 @@ async function transferWithRetries(process: Process, options: CommandOptions, re
 export const curl: Program = async (process) => {
   const options = readCurlOptions(process.args);
   const urls = [...options.values("url"), ...options.operands];
-  if (urls.length === 0) {
-    await process.stderr.write("curl: (2) no URL specified\n");
-    return 2;
-  }
+  if (urls.length === 0) return writeAndReturn(process.stderr, "curl: (2) no URL specified\n", 2);
   let code = 0;
   try {
     for (const url of urls) {

@@ -1,10 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { findFormatCheck } from "../../../../api/kinds/apiextensions/objects/openapi/formats.js";
-import {
-  validateObject,
-  validateObjectUpdate,
-  validateStatusUpdate,
-} from "../../../../api/kinds/apiextensions/objects/validate.js";
+import { validateObject, validateStatusUpdate } from "../../../../api/kinds/apiextensions/objects/validate.js";
 import { toStructural } from "../../../../api/kinds/apiextensions/structural.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
@@ -291,7 +287,7 @@ describe("validation ratcheting", () => {
     ],
   ])("%s", (_, schema, old, now, errors) => {
     const rules = { schema: schemaOf(schema) };
-    expect(validateObjectUpdate(rules, thing(now), thing(old))).toHaveLength(errors);
+    expect(validateObject(rules, thing(now), [], thing(old))).toHaveLength(errors);
     expect(validateStatusUpdate(rules, thing(1, now), thing(1, old))).toHaveLength(errors);
   });
 

@@ -40,7 +40,7 @@ function usage(claim: PersistentVolumeClaim): ResourceList {
 }
 
 /** Returns the current, requested and target volume attributes classes of a claim. */
-const attributesClasses = ({ spec, status }: PersistentVolumeClaim): string[] =>
+export const attributesClasses = ({ spec, status }: Pick<PersistentVolumeClaim, "spec" | "status">): string[] =>
   [
     spec?.volumeAttributesClassName,
     status?.currentVolumeAttributesClassName,
