@@ -75,12 +75,8 @@ async function createIfMissing(
 ): Promise<void> {
   const resources = client.resource(v1Resource(group, resource));
   // Check first, because creating an existing Service fails on its allocated cluster IP, not with AlreadyExists.
-  try {
-    await resources.get(namespace, object.metadata.name as string);
-  } catch (error) {
-    if (!isNotFound(error)) throw error;
-    await resources.create(namespace, object);
-  }
+  const existing = await resources.get(namespace, object.metadata.name as string).catch(ignoreErrors(isNotFound));
+  if (!existing) await resources.create(namespace, object);
 }
 
 /**

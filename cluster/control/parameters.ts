@@ -1,17 +1,14 @@
 import { parseDuration, TimeError } from "../../api/kinds/time.js";
+import { resultOrError } from "../../api/machinery/unless-throws.js";
 import { MAX_TIMER_MS } from "../../client/helpers/time.js";
 import { badRequest } from "../../server/errors.js";
 
 /** Reads a duration in Go's format as whole milliseconds. Throws 400 if it is invalid or negative. */
 export function parseDurationMs(text: string): number {
-  try {
-    const ms = parseDuration(text);
-    if (ms < 0) throw badRequest(`time cannot move backwards: ${text}`);
-    return Math.round(ms);
-  } catch (error) {
-    if (error instanceof TimeError) throw badRequest(error.message);
-    throw error;
-  }
+  const ms = resultOrError(TimeError, () => parseDuration(text));
+  if (ms instanceof TimeError) throw badRequest(ms.message);
+  if (ms < 0) throw badRequest(`time cannot move backwards: ${text}`);
+  return Math.round(ms);
 }
 
 /** Parses a duration parameter, or returns undefined if it is absent. */

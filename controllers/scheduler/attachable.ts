@@ -1,5 +1,6 @@
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
-import { claimNameOf, type Pod } from "../volume/api.js";
+import type { Pod } from "../../client/api.js";
+import { claimNameOf } from "../volume/api.js";
 
 /**
  * Returns a volume source's in-tree plugin and volume ID. azure-file and vsphere are left out, because attach limits

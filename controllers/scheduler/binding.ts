@@ -4,24 +4,15 @@
  */
 
 import type { Binding } from "../../api/kinds/schema/api/core.v1.js";
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
+import { keyOf, NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { Timer } from "../../client/component/types.js";
 import type { ControllerContext } from "../../client/controller/types.js";
 import { errorMessage } from "../../client/errors.js";
 import type { EventSeriesRecorder } from "../../client/events/series.js";
 import { RESOURCE_CLAIMS } from "../../client/helpers/resource-claims.js";
-import {
-  annotation,
-  keyOf,
-  NODES,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  PODS,
-  type Pod,
-  SELECTED_NODE_ANNOTATION,
-} from "../volume/api.js";
+import { annotation, SELECTED_NODE_ANNOTATION } from "../volume/api.js";
 import { volumeFitsNode } from "../volume/match.js";
 import { createWriter, type VolumeWriter } from "../volume/write.js";
 import type { SchedulingChoice } from "./filters.js";

@@ -4,9 +4,9 @@
  */
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
-import type { CSIDriver } from "../../client/api.js";
+import type { CSIDriver, PersistentVolumeClaim } from "../../client/api.js";
 import { quantityToNumber } from "../volume/amount.js";
-import type { PersistentVolumeClaim, StorageClass } from "../volume/api.js";
+import type { StorageClass } from "../volume/api.js";
 
 export type CSIStorageCapacity = storage.CSIStorageCapacity;
 

@@ -4,7 +4,7 @@
  */
 
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
-import type { Node, Pod } from "../volume/api.js";
+import type { Node, Pod } from "../../client/api.js";
 import { MatchingPods, type Placement, type PodMatcher, type PodsByNode } from "./matching-pods.js";
 import { NodeImages } from "./node-images.js";
 import { NodeInfo, type PodInfo } from "./node-info.js";

@@ -1,7 +1,7 @@
 /** The conditions that the scheduler writes into a pod's status. Pure. */
 import type { PodStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
-import type { Pod } from "../volume/api.js";
 
 /**
  * Returns a copy of the pod with PodScheduled set to False, or undefined if nothing would change. `nominated` sets the

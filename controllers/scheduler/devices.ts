@@ -4,9 +4,9 @@
  */
 import type { ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
 import type { AllocationResult, DeviceRequest } from "../../api/kinds/schema/api/resource.v1.js";
+import type { Pod } from "../../client/api.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { isClaimForPod, type ResourceClaim, resolvePodClaim } from "../../client/helpers/resource-claims.js";
-import type { Pod } from "../volume/api.js";
 import { type AllocationNode, allocateDevices, type DeviceAllocatorInput } from "./allocator/index.js";
 import { nameOfClaim } from "./allocator/requests.js";
 import type { SearchBudget } from "./allocator/search.js";

@@ -1,10 +1,12 @@
 /** Deletes the victims of a preemption. Source: pkg/scheduler/framework/preemption/executor.go. */
+
+import type { Pod } from "../../client/api.js";
+import { PODS } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { Clock } from "../../client/component/types.js";
 import type { EventSeriesRecorder } from "../../client/events/series.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
-import { PODS, type Pod } from "../volume/api.js";
 import type { BindingCycle } from "./binding.js";
 import type { PodInfo } from "./node-info.js";
 import { PREEMPTED } from "./preemption.js";

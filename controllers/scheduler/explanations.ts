@@ -3,19 +3,13 @@
  * is the responsible plugin or field, and `unblocks` is the change that would end the wait.
  */
 
+import type { PersistentVolumeClaim, Pod } from "../../client/api.js";
+import { keyOf } from "../../client/api.js";
 import { type DecisionStatement, podRef } from "../../client/explanations/journal.js";
 import { advise, deleting, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { formatNameList } from "../runtime/explanations.js";
 import { quantityToNumber } from "../volume/amount.js";
-import {
-  annotation,
-  claimClass,
-  keyOf,
-  NO_PROVISIONER,
-  type PersistentVolumeClaim,
-  type Pod,
-  SELECTED_NODE_ANNOTATION,
-} from "../volume/api.js";
+import { annotation, claimClass, NO_PROVISIONER, SELECTED_NODE_ANNOTATION } from "../volume/api.js";
 import { claimRef, explainMissingVolume } from "../volume/explanations.js";
 import type { SchedulerPlugin, SchedulingContext } from "./filters.js";
 import type { VolumeListers } from "./listers.js";

@@ -6,9 +6,9 @@
 import type { Container, ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
 import type { DeviceRequest } from "../../api/kinds/schema/api/resource.v1.js";
 import { byEntryKey } from "../../api/machinery/compare.js";
+import type { Pod } from "../../client/api.js";
 import type { DeviceClass, ResourceClaim } from "../../client/helpers/resource-claims.js";
 import { quantityToNumber } from "../volume/amount.js";
-import type { Pod } from "../volume/api.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 
 /** The annotation of claims that the scheduler makes. */

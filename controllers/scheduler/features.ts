@@ -1,5 +1,5 @@
 import { couldRestartAll } from "../../api/kinds/core/pod/status.js";
-import type { Node, Pod } from "../volume/api.js";
+import type { Node, Pod } from "../../client/api.js";
 
 /**
  * Features that the pod needs from its node's kubelet. Source: component-helpers/nodedeclaredfeatures,

@@ -9,7 +9,15 @@
 
 import type { Namespace, PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
-import type { CSIDriver, VolumeAttachment } from "../../client/api.js";
+import type {
+  CSIDriver,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  VolumeAttachment,
+} from "../../client/api.js";
+import { keyOf } from "../../client/api.js";
 import { fitsNodeAffinity, type SelectableNode, tolerates, untoleratedTaint } from "../../client/helpers/nodes.js";
 import { type DeviceClass, isClaimForPod, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import {
@@ -17,11 +25,6 @@ import {
   BIND_COMPLETED_ANNOTATION,
   claimNameOf,
   hasAnnotation,
-  keyOf,
-  type Node,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  type Pod,
   SELECTED_NODE_ANNOTATION,
   type StorageClass,
 } from "../volume/api.js";

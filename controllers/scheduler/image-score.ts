@@ -1,7 +1,8 @@
 /**
  * Scores nodes by the images that they list in `status.images`. Source: pkg/scheduler/framework/plugins/imagelocality.
  */
-import type { Pod } from "../volume/api.js";
+
+import type { Pod } from "../../client/api.js";
 import type { ClusterInfo } from "./cluster-info.js";
 import type { NodeInfo } from "./node-info.js";
 

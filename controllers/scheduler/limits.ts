@@ -3,15 +3,9 @@
  * pkg/scheduler/framework/plugins/nodevolumelimits/csi.go.
  */
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
-import type { VolumeAttachment } from "../../client/api.js";
-import {
-  claimClass,
-  claimIsForPod,
-  claimNameOf,
-  migratedDriver,
-  type PersistentVolumeClaim,
-  type Pod,
-} from "../volume/api.js";
+import type { PersistentVolumeClaim, Pod, VolumeAttachment } from "../../client/api.js";
+import { migratedDriver } from "../../client/helpers/attachable-volumes.js";
+import { claimClass, claimIsForPod, claimNameOf } from "../volume/api.js";
 import { inTreeVolume } from "./attachable.js";
 import type { VolumeListers } from "./listers.js";
 import type { NodeInfo } from "./node-info.js";

@@ -1,7 +1,7 @@
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
 import { memoize } from "../../api/machinery/memoize.js";
-import type { VolumeAttachment } from "../../client/api.js";
-import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../volume/api.js";
+import type { PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from "../../client/api.js";
+import type { StorageClass } from "../volume/api.js";
 import type { CapacityListers } from "./capacity.js";
 
 /** Claims, volumes and classes as the scheduler sees them, including its own decisions that are not written yet. */

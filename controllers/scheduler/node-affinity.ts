@@ -3,8 +3,8 @@
  * scheduling/corev1/nodeaffinity.
  */
 import type { NodeSelectorTerm } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import { fitsNodeAffinity, nodeTermMatches } from "../../client/helpers/nodes.js";
-import type { Pod } from "../volume/api.js";
 import type { NodeInfo } from "./node-info.js";
 
 /** Whether a node satisfies both the pod's nodeSelector and its required node affinity. */

@@ -3,7 +3,7 @@
  */
 import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
 import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
-import type { Pod } from "../volume/api.js";
+import type { Pod } from "../../client/api.js";
 import type { ClusterInfo } from "./cluster-info.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 

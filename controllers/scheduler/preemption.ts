@@ -3,10 +3,9 @@
  * Source: pkg/scheduler/framework/preemption, plugins/defaultpreemption.
  */
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
-import type { PodDisruptionBudget } from "../../client/api.js";
+import type { Pod, PodDisruptionBudget } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
-import type { Pod } from "../volume/api.js";
 import { type Rejection, rerunFilters, type SchedulerPlugin, type SchedulingContext } from "./filters.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 

@@ -3,7 +3,7 @@
  * scoring.go processExistingPod.
  */
 import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
-import type { Pod } from "../volume/api.js";
+import type { Pod } from "../../client/api.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 
 export interface WeightedTerm {

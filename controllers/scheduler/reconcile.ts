@@ -2,6 +2,9 @@
  * The scheduler's loop. Informers update the cache and the queue; pods are scheduled serially and bound concurrently.
  * While its binding is in progress, a pod is "assumed": the cache already counts it on the chosen node.
  */
+
+import type { Pod } from "../../client/api.js";
+import { keyOf, PODS, splitKey } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { Timer } from "../../client/component/types.js";
 import type { ControllerContext, RunningController } from "../../client/controller/types.js";
@@ -20,7 +23,7 @@ import {
 import { canStartWork } from "../../client/workqueue/work-queue.js";
 import { describeError } from "../../host/user-error.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { claimKeysOf, keyOf, PODS, PODS_BY_CLAIM, type Pod, splitKey } from "../volume/api.js";
+import { claimKeysOf, PODS_BY_CLAIM } from "../volume/api.js";
 import { AllocationError } from "./allocator/requests.js";
 import { BindingCycle } from "./binding.js";
 import { withPodScheduled } from "./conditions.js";

@@ -4,11 +4,12 @@
  */
 import { formatLabelSelector } from "../../api/kinds/labels.js";
 import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
+import type { PersistentVolume, Pod } from "../../client/api.js";
 import { say } from "../../client/explanations/phrase.js";
 import type { Refusal, Shortfall } from "../../client/explanations/refusals.js";
 import { fitsNodeAffinity, nodeSelectorMatches, untoleratedTaint } from "../../client/helpers/nodes.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
-import { claimClass, type PersistentVolume, type Pod } from "../volume/api.js";
+import { claimClass } from "../volume/api.js";
 import { findMismatches } from "../volume/match.js";
 import { describeFailedTerms, formatLabel } from "../volume/refusals.js";
 import { AllocationError } from "./allocator/requests.js";

@@ -5,10 +5,12 @@
 
 import type { ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
 import { formatTime } from "../../api/kinds/time.js";
+import type { Pod } from "../../client/api.js";
+import { PODS } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
-import { PODS, type Pod } from "../volume/api.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import { nameOfClaim } from "./allocator/requests.js";
 import type { ClaimChoice } from "./devices.js";
 import { EXTENDED_CLAIM_ANNOTATION } from "./extended.js";
@@ -145,9 +147,6 @@ export class DeviceReservations {
     subresource: string,
     change: (latest: ResourceClaim) => ResourceClaim | undefined,
   ): Promise<void> {
-    const { namespace = "", name = "", uid } = claim.metadata;
-    await this.client
-      .resource<ResourceClaim>(RESOURCE_CLAIMS)
-      .modify(namespace, name, (latest) => (latest.metadata.uid === uid ? change(latest) : undefined), { subresource });
+    await modifyIfSameUid(this.client.resource<ResourceClaim>(RESOURCE_CLAIMS), claim, change, subresource);
   }
 }

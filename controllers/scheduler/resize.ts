@@ -2,9 +2,10 @@
  * Preemption for an in-place resize that the kubelet has deferred. Only the resources of the pod's own node count.
  * Sources: pkg/scheduler/framework/plugins/deferredpodscheduling, plugins/helper/resource_fit.go.
  */
+
+import type { Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
-import type { Pod } from "../volume/api.js";
 import { findShortages, type Rejection, type SchedulingContext } from "./filters.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 import { formatReasonCounts, hasTerminatingVictim, selectVictims } from "./preemption.js";

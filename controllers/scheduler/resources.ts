@@ -4,8 +4,8 @@
  */
 
 import type { Container, ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import { quantityToNumber } from "../volume/amount.js";
-import type { Pod } from "../volume/api.js";
 
 /** CPU is in millicores, everything else in whole units. */
 export interface SchedulerResources {

@@ -5,7 +5,7 @@
 
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { Features } from "../../api/kinds/releases/types.js";
-import type { Pod } from "../volume/api.js";
+import type { Pod } from "../../client/api.js";
 import type { ClusterInfo } from "./cluster-info.js";
 import type { DefaultSelector } from "./default-selector.js";
 import type { SchedulingContext } from "./filters.js";

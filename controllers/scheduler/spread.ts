@@ -3,8 +3,8 @@
 import { labelSelectorAsSelector, selectorFromSet } from "../../api/kinds/labels.js";
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { TopologySpreadConstraint } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import { untoleratedTaint } from "../../client/helpers/nodes.js";
-import type { Pod } from "../volume/api.js";
 import type { ClusterInfo } from "./cluster-info.js";
 import type { PodMatcher, PodsByNode } from "./matching-pods.js";
 import { matchesNodeAffinity } from "./node-affinity.js";

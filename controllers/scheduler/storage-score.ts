@@ -1,8 +1,9 @@
 /** Scores nodes by the storage that a pod's claims leave free. Pure. Source: plugins/volumebinding Score. */
 
+import type { PersistentVolumeClaim } from "../../client/api.js";
 import { sumBy } from "../runtime/collections.js";
 import { quantityToNumber } from "../volume/amount.js";
-import { claimClass, type PersistentVolumeClaim } from "../volume/api.js";
+import { claimClass } from "../volume/api.js";
 import { findCapacity, reportsCapacity } from "./capacity.js";
 import type { VolumeListers } from "./listers.js";
 import type { NodeInfo } from "./node-info.js";

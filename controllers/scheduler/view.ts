@@ -4,21 +4,21 @@
  */
 
 import type { Features } from "../../api/kinds/releases/types.js";
-import { NAMESPACES, POD_DISRUPTION_BUDGETS } from "../../client/api.js";
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
+import {
+  keyOf,
+  NAMESPACES,
+  NODES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  POD_DISRUPTION_BUDGETS,
+  PODS,
+} from "../../client/api.js";
 import { CHANGES_ONLY, type Informer, type Informers } from "../../client/client.js";
 import {
   CLASSES,
   claimClass,
   claimReference,
-  keyOf,
-  NODES,
-  type Node,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  PODS,
-  type Pod,
   SELECTED_NODE_ANNOTATION,
   type StorageClass,
   volumeClass,

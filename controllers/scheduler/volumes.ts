@@ -6,6 +6,7 @@
 import { BETA_REGION_LABEL, BETA_ZONE_LABEL, REGION_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { BETA_TO_GA } from "../../api/kinds/validation/node-labels.js";
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
 import { quantityToNumber } from "../volume/amount.js";
 import {
@@ -16,9 +17,6 @@ import {
   claimNameOf,
   hasAnnotation,
   NO_PROVISIONER,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  type Pod,
   SELECTED_NODE_ANNOTATION,
   type StorageClass,
 } from "../volume/api.js";

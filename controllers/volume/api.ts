@@ -4,38 +4,16 @@ import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
 import type { VolumeAttributesClass } from "../../api/kinds/schema/api/storage.v1.js";
 import {
-  keyOf,
-  NODES,
   type Node,
   type ObjectMeta,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
-  PODS,
   type Pod,
-  splitKey,
   typedResource,
   withGvk,
 } from "../../client/api.js";
 import type { Informer, ResourceRef } from "../../client/client.js";
-import { PROVISIONED_BY } from "../../client/disks/disk-identity.js";
-import { migratedDriver } from "../../client/helpers/attachable-volumes.js";
 
-export {
-  keyOf,
-  migratedDriver,
-  NODES,
-  type Node,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  PODS,
-  type Pod,
-  PROVISIONED_BY,
-  splitKey,
-};
 export type StorageClass = storage.StorageClass;
 export type AttributesClass = storage.VolumeAttributesClass;
 export type ObjectReference = core.ObjectReference;

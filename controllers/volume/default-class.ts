@@ -1,8 +1,9 @@
 /** Suggests a fix for a claim that is pending because the cluster has no default StorageClass. */
 
 import { DEFAULT_CLASS_ANNOTATION, isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
+import type { PersistentVolumeClaim } from "../../client/api.js";
 import type { ClusterCommandWords } from "../../client/explanations/commands.js";
-import type { PersistentVolumeClaim, StorageClass } from "./api.js";
+import type { StorageClass } from "./api.js";
 
 /**
  * Whether the claim is waiting for a default class. A claim with an empty class name requests an existing volume, so a

@@ -1,7 +1,8 @@
 /** Explains to `mockube why` what claims and volumes are waiting for. Pure. */
 
 import type { Features } from "../../api/kinds/releases/types.js";
-import type { VolumeAttachment } from "../../client/api.js";
+import type { PersistentVolume, PersistentVolumeClaim, Pod, VolumeAttachment } from "../../client/api.js";
+import { splitKey } from "../../client/api.js";
 import { command } from "../../client/explanations/commands.js";
 import { type DecisionStatement, podRef, refOf } from "../../client/explanations/journal.js";
 import { advise, type NamedObject, type PhraseValue, say, verbatim } from "../../client/explanations/phrase.js";
@@ -9,13 +10,9 @@ import { USAGE } from "../../client/explanations/usage.js";
 import {
   claimClass,
   NO_PROVISIONER,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  type Pod,
   PV_PROTECTION_FINALIZER,
   PVC_PROTECTION_FINALIZER,
   type StorageClass,
-  splitKey,
 } from "./api.js";
 import type { ClaimAction, VolumeAction } from "./binder/plan.js";
 import {

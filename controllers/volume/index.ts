@@ -3,7 +3,15 @@
  * modification, and claims of ephemeral volumes. This file only connects informers, queues and reconcilers.
  */
 
-import { VOLUME_ATTACHMENTS } from "../../client/api.js";
+import type { PersistentVolume } from "../../client/api.js";
+import {
+  keyOf,
+  NODES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  PODS,
+  VOLUME_ATTACHMENTS,
+} from "../../client/api.js";
 import type { Timer } from "../../client/component/types.js";
 import type {
   Controller,
@@ -22,12 +30,6 @@ import {
   type AttributesClass,
   CLASSES,
   claimKeysOf,
-  keyOf,
-  NODES,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  type PersistentVolume,
-  PODS,
   PODS_BY_CLAIM,
   type StorageClass,
 } from "./api.js";

@@ -6,11 +6,13 @@
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type { Features } from "../../api/kinds/releases/types.js";
 import { compareQuantity } from "../../api/machinery/quantity.js";
+import type { Node, PersistentVolume, PersistentVolumeClaim } from "../../client/api.js";
+import { keyOf } from "../../client/api.js";
 import type { Shortfall } from "../../client/explanations/refusals.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
 import { quantityToNumber } from "./amount.js";
-import { claimClass, keyOf, type Node, type PersistentVolume, type PersistentVolumeClaim, volumeClass } from "./api.js";
+import { claimClass, volumeClass } from "./api.js";
 
 /** Whether the volume's claimRef refers to this claim. The UIDs are compared only if the claimRef has one. */
 export function isVolumeBoundToClaim(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {

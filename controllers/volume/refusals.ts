@@ -1,11 +1,12 @@
 /** Says what the volumes that nearly match a claim lack, by the predicates of match.ts, for `mockube why`. */
 import type { NodeSelector } from "../../api/kinds/schema/api/core.v1.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../client/api.js";
 import { NODES, PERSISTENT_VOLUMES, STORAGE_CLASSES } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import { type PhraseValue, say } from "../../client/explanations/phrase.js";
 import type { Refusal, Shortfall } from "../../client/explanations/refusals.js";
 import { nodeTermMatches, type SelectableNode } from "../../client/helpers/nodes.js";
-import { claimClass, type PersistentVolume, type PersistentVolumeClaim } from "./api.js";
+import { claimClass } from "./api.js";
 import { findMismatches, volumeFitsNode } from "./match.js";
 
 const FREE_VOLUMES = "volume.free";

@@ -4,7 +4,8 @@
  * was based.
  */
 
-import type { ApiObject } from "../../client/api.js";
+import type { ApiObject, PersistentVolume, PersistentVolumeClaim } from "../../client/api.js";
+import { keyOf, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "../../client/api.js";
 import type { Client, ResourceClient } from "../../client/client.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { quantityToNumber } from "./amount.js";
@@ -14,11 +15,6 @@ import {
   BOUND_BY_CONTROLLER,
   claimReference,
   hasAnnotation,
-  keyOf,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
   PRE_RESIZE_CAPACITY,
 } from "./api.js";
 import { isVolumeBoundToClaim } from "./match.js";

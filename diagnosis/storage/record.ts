@@ -2,7 +2,7 @@
 
 import { quantityValue } from "../../api/machinery/quantity.js";
 import { NAMESPACES, type PersistentVolume, type PersistentVolumeClaim, type Pod } from "../../client/api.js";
-import { hasUserPath } from "../../client/disks/disk-identity.js";
+import { hasUserPath, PROVISIONED_BY } from "../../client/disks/disk-identity.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import {
@@ -10,7 +10,6 @@ import {
   claimClass,
   hasAnnotation,
   NO_PROVISIONER,
-  PROVISIONED_BY,
   type StorageClass,
 } from "../../controllers/volume/api.js";
 import { podHoldsClaim } from "../../controllers/volume/protection/plan.js";

@@ -21,8 +21,9 @@ const ROUND_MS = 1000;
 const MIN_ROUND_MS = 10;
 
 export interface GracefulStopTerms {
-  /** Shortens longer grace periods. */
+  /** The time limit for all hooks and grace periods together. It shortens longer grace periods. */
   readonly limitMs: number;
+  /** Once this signal aborts, each real container has two more seconds. A quick stop aborts it from the start. */
   readonly cutShort: AbortSignal;
 }
 

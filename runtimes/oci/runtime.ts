@@ -4,6 +4,7 @@ import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { UserError } from "../../host/user-error.js";
+import type { GracefulStopTerms } from "../../kubelet/containers/graceful-stop.js";
 import type { ComputeUsage } from "../../kubelet/metrics/usage.js";
 import type { RealContainer, RealContainerRequest, RealRuntime } from "../../kubelet/pod/real-runtime.js";
 import { waitAtMost } from "../../kubelet/pod/real-time.js";
@@ -14,7 +15,7 @@ import type { ClusterServices, ImageMachine, RuntimeContext } from "./context.js
 import { RealNetwork } from "./network/index.js";
 import { Pauses } from "./pausing.js";
 import { RealPod } from "./pod.js";
-import { type KilledContainer, type StopTerms, stopContainers } from "./shutdown.js";
+import { type KilledContainer, stopContainers } from "./shutdown.js";
 import type { PodmanStore } from "./store.js";
 import { checkSupport, listIgnoredFields } from "./support.js";
 import { StoredSysctls } from "./sysctls.js";
@@ -27,7 +28,7 @@ const KILL_TIMEOUT_MS = 10_000;
 const IGNORED_LIMITS_NOTICE =
   "the memory and CPU limits of real containers are ignored without --enforce-limits (enforceLimits)";
 
-interface StopSteps extends StopTerms {
+interface StopSteps extends GracefulStopTerms {
   /** Resolves to the containers that are still in their first start, with the time that each has left. */
   awaitFirstStarts(mustStopNow: () => boolean): Promise<ReadonlyMap<object, number>>;
   stopKubelets(): Promise<void>;

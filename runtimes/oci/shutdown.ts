@@ -1,5 +1,6 @@
 /** Stops the real containers of a cluster side by side, after its kubelets have stopped. */
 import { MIN_GRACE_MS } from "../../client/helpers/grace-period.js";
+import type { GracefulStopTerms } from "../../kubelet/containers/graceful-stop.js";
 import type { ShutdownTerms } from "../../kubelet/pod/real-runtime.js";
 
 const REACTION_POLL_MS = 250;
@@ -29,14 +30,7 @@ export interface KilledContainer extends Pick<StoppingContainer, "podName" | "ha
   readonly cause: "ignoredSignal" | "gracePeriod" | "limit" | "cutShort";
 }
 
-export interface StopTerms {
-  /** The time limit for all hooks and grace periods together. */
-  readonly limitMs: number;
-  /** Once this signal aborts, each container has two more seconds. For a quick stop, it is aborted from the start. */
-  readonly cutShort: AbortSignal;
-}
-
-interface ContainerStopTerms extends StopTerms {
+interface ContainerStopTerms extends GracefulStopTerms {
   /**
    * The containers that are still starting for the first time, because the stop could not wait for them. Each value is
    * the time that the container has left.

@@ -4,6 +4,7 @@
  */
 
 import type { Kind } from "../../api/kinds/kind.js";
+import { apiVersionOf } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { DEFAULT_RELEASE, type Release } from "../../api/kinds/releases/index.js";
 import { withoutUnknownFields } from "../../api/kinds/releases/rules.js";
@@ -119,9 +120,6 @@ const SCHEMES: Readonly<Record<string, string>> = {
   "apiregistration.k8s.io": "pkg/apiserver/scheme/scheme.go:28",
 };
 
-export const apiVersionText = (gvk: GroupVersionKind): string =>
-  gvk.group ? `${gvk.group}/${gvk.version}` : gvk.version;
-
 export const EMPTY_GVK: GroupVersionKind = { group: "", version: "", kind: "" };
 
 /** The first bytes of a body, for errors. Source: handlers summarizeData. */
@@ -206,9 +204,9 @@ function decodeSource(
 
 function checkApiVersion(gvk: GroupVersionKind, expected: ExpectedType): void {
   if (gvk.group === expected.group && gvk.version === expected.version) return;
-  if (expected.accepts?.includes(apiVersionText(gvk))) return;
+  if (expected.accepts?.includes(apiVersionOf(gvk))) return;
   throw new DecodeError(
-    `the API version in the data (${apiVersionText(gvk)}) does not match the expected API version (${apiVersionText(expected)})`,
+    `the API version in the data (${apiVersionOf(gvk)}) does not match the expected API version (${apiVersionOf(expected)})`,
   );
 }
 
@@ -271,10 +269,10 @@ function resolveSchema(gvk: GroupVersionKind, expected: ExpectedType): KindSchem
     return expected.schema;
   const bodySchema = schemaOfKind(gvk.group, gvk.version, gvk.kind);
   if (bodySchema) return bodySchema;
-  if (isRetiredVersion(apiVersionText(gvk)) && expected.schema.builtIn) return expected.schema;
+  if (isRetiredVersion(apiVersionOf(gvk)) && expected.schema.builtIn) return expected.schema;
   const scheme = SCHEMES[expected.group] ?? "pkg/api/legacyscheme/scheme.go:30";
   throw new DecodeError(
-    `no kind ${quote(gvk.kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme ${quote(scheme)}`,
+    `no kind ${quote(gvk.kind)} is registered for version ${quote(apiVersionOf(gvk))} in scheme ${quote(scheme)}`,
   );
 }
 
@@ -310,9 +308,9 @@ export function checkPatchedGvk(value: unknown, expected: ExpectedType): "versio
   if (!gvk.version) return "internal";
   const kind = gvk.kind || expected.kind;
   if (gvk.group === expected.group && gvk.version === expected.version && kind === expected.kind) return "versioned";
-  if (!findDefinitionName(gvk.group, gvk.version, kind) && !isRetiredVersion(apiVersionText(gvk)))
+  if (!findDefinitionName(gvk.group, gvk.version, kind) && !isRetiredVersion(apiVersionOf(gvk)))
     throw new DecodeError(
-      `no kind ${quote(kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme "pkg/runtime/scheme.go:111"`,
+      `no kind ${quote(kind)} is registered for version ${quote(apiVersionOf(gvk))} in scheme "pkg/runtime/scheme.go:111"`,
     );
   // Another version of the same group is decoded into the same type.
   checkConvertible({ ...gvk, kind }, expected);

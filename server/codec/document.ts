@@ -1,8 +1,9 @@
+import { apiVersionOf } from "../../api/kinds/kind.js";
 import type { GroupVersionKind } from "../../api/kinds/schema/api/meta.v1.js";
 import type { BuiltInSchema } from "../../api/kinds/schema/schema.js";
 import { DecodeError } from "../../api/machinery/decode-error.js";
 import { quote } from "../../api/machinery/field.js";
-import { apiVersionText, EMPTY_GVK, jsonSource, yamlSource } from "./body.js";
+import { EMPTY_GVK, jsonSource, yamlSource } from "./body.js";
 import type { Decoded } from "./run.js";
 
 /** An object in a file of JSON or YAML, such as the configuration of a Kubernetes program. */
@@ -29,5 +30,5 @@ export async function readDocument(text: string): Promise<ConfigDocument> {
 /** Builds the error for an unknown type. Source: apimachinery runtime notRegisteredErr. */
 export const createNotRegisteredError = (gvk: GroupVersionKind): DecodeError =>
   new DecodeError(
-    `no kind ${quote(gvk.kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme "pkg/runtime/scheme.go:111"`,
+    `no kind ${quote(gvk.kind)} is registered for version ${quote(apiVersionOf(gvk))} in scheme "pkg/runtime/scheme.go:111"`,
   );

@@ -276,12 +276,8 @@ export async function sendStatus(
 }
 
 /** Sends an object that is not an API resource, such as a discovery document. */
-export const sendValue = (
-  reply: FastifyReply,
-  value: object,
-  accepted: NegotiatedMediaType,
-  code = 200,
-): Promise<void> => send(reply, code, accepted, valueBody(value));
+export const sendValue = (reply: FastifyReply, value: object, accepted: NegotiatedMediaType): Promise<void> =>
+  send(reply, 200, accepted, valueBody(value));
 
 /** Sends indented JSON without negotiation, as upstream does in some places. Source: responsewriters.WriteRawJSON. */
 export function sendRawJson(reply: FastifyReply, value: object, code = 200): void {

@@ -1,24 +1,20 @@
 /** Parses the options in the URL of requests for a pod's subresources. */
 
 import type { PodAttachOptions, PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
-import { canonicalTime, TimeError } from "../../api/kinds/time.js";
+import { canonicalTime, TimeError, ZERO_TIME } from "../../api/kinds/time.js";
 import { EMPTY_PATH, type FieldError, forbidden, invalid as invalidField } from "../../api/machinery/field.js";
+import { resultOrError } from "../../api/machinery/unless-throws.js";
 import { badRequest, invalid } from "../errors.js";
 import { booleanParameter, integerParameter } from "../transport/query-parameters.js";
-
-const ZERO_TIME = "0001-01-01T00:00:00Z";
 
 /** Parses a time parameter. An empty string is Go's zero time. Source: metav1.Time.UnmarshalQueryParameter. */
 function parseTimeParameter(query: URLSearchParams, name: string): string | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
   if (text === "" || text === "null") return ZERO_TIME;
-  try {
-    return canonicalTime(text) ?? ZERO_TIME;
-  } catch (error) {
-    if (error instanceof TimeError) throw badRequest(error.message);
-    throw error;
-  }
+  const time = resultOrError(TimeError, () => canonicalTime(text));
+  if (time instanceof TimeError) throw badRequest(time.message);
+  return time ?? ZERO_TIME;
 }
 
 /** Parses and validates PodLogOptions from the URL. Source: ValidatePodLogOptions. */

@@ -22,7 +22,7 @@ export const isWindowsName = (name: string): boolean =>
 /** Whether every file system stores a name unchanged. The name must be printable ASCII, and valid on Windows. */
 export const isPortableName = (name: string): boolean => isWindowsName(name) && !/[^ -~]/.test(name);
 
-const percentEncode = (text: string): string =>
+export const percentEncode = (text: string): string =>
   [...Buffer.from(text)].map((byte) => `%${byte.toString(16).padStart(2, "0")}`).join("");
 
 /**

@@ -10,7 +10,7 @@ import type { Disks } from "../files/disks.js";
 import type { ProcessFiles } from "../files/files.js";
 import { executable, type FolderEntry, file, folder, mergeFolders, nested } from "../files/layer.js";
 import { memoryVolume } from "../files/memory.js";
-import { createMounts, folderVolume } from "../files/mounts.js";
+import { createMounts, folderVolume, ROOT_USER } from "../files/mounts.js";
 import { type ContainerVolume, DISK_DEVICE, type FolderNode } from "../files/node.js";
 import { procVolume, sysVolume } from "../files/proc.js";
 import type { FileQuota } from "../files/quota.js";
@@ -23,7 +23,6 @@ import { makeFolders } from "../lib/io/write.js";
 const WRITABLE_LAYER_BYTES = 256 * 1024 * 1024;
 /** The capacity of the termination log, which is more than the kubelet reads. */
 const TERMINATION_LOG_BYTES = 64 * 1024;
-const ROOT_USER = { uid: 0, gid: 0, groups: [] };
 
 /** The type of the file at a path in the image, ignoring mounts. */
 export const imageFileKind = (layer: FolderEntry, path: string): ReturnType<ProcessFiles["kind"]> =>

@@ -1,12 +1,11 @@
 /** Predicts from the image and the container's settings whether its server can write the paths that it needs. */
 import type { WriteRestriction } from "../container/index.js";
 import { memoryVolume } from "../files/memory.js";
+import { ROOT_USER } from "../files/mounts.js";
 import { FileTree } from "../files/tree.js";
 import { FileTreeView } from "../files/view.js";
 import type { Image } from "../images/image.js";
 import { resolveAccount } from "./account.js";
-
-const ROOT_USER = { uid: 0, gid: 0, groups: [] };
 
 /**
  * Predicts whether the image's server can write the paths that it needs. Also returns false if the answer is unknown

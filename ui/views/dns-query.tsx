@@ -9,16 +9,11 @@ import { Reason } from "./reason.js";
 
 const TYPES = ["A", "AAAA", "SRV", "PTR"];
 
-interface AnswerProps {
-  readonly of: DnsLookup;
-  readonly state: PageState;
-}
-
 /**
  * Renders the result of a DNS lookup: each name that was tried, and each record with a link to the pod that has its IP
  * address.
  */
-function Answer({ of: { tried, answers, rule }, state }: AnswerProps) {
+function Answer({ of: { tried, answers, rule }, state }: { readonly of: DnsLookup; readonly state: PageState }) {
   const snapshot = state.history.currentSnapshot;
   // If no name was tried, the rule is the error of the request.
   const showsRule = tried.length === 0 || !hidesCauses(state);

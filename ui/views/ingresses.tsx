@@ -10,12 +10,7 @@ import { Reason } from "./reason.js";
 
 const PAGE_SIZE = 60;
 
-interface RouteProps {
-  readonly of: RouteModel;
-  readonly texts: Texts;
-}
-
-const Route = ({ of: { from, to, name, isMissing }, texts }: RouteProps) => (
+const Route = ({ of: { from, to, name, isMissing }, texts }: { readonly of: RouteModel; readonly texts: Texts }) => (
   <li>
     <code>{from}</code>
     {to && " → "}

@@ -1,16 +1,10 @@
 /** Tells the user of `up` or `exec`, once, that a claim waits for a default StorageClass. */
 
-import { keyOf } from "../../../client/api.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
+import { keyOf, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "../../../client/api.js";
 import type { Informers } from "../../../client/index.js";
 import type { Cluster } from "../../../cluster/index.js";
-import {
-  CLASSES,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  type StorageClass,
-} from "../../../controllers/volume/api.js";
+import { CLASSES, type StorageClass } from "../../../controllers/volume/api.js";
 import {
   defaultClassCommand,
   needsDefaultClass,

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { ApiObject } from "../../../api/kinds/object.js";
+import { percentEncode } from "../../../simulation/files/stored-name.js";
 import { qualifiedResourceName, type ResourceDescription } from "./discovery.js";
 
 /** The folder of cluster-scoped objects. No namespace can have this name. */
@@ -51,6 +52,3 @@ export function escapePathSegment(name: string): string {
   const hash = createHash("sha256").update(name).digest("hex").slice(0, 32);
   return `${safeName.slice(0, TRUNCATED_NAME_BYTES)}~~${hash}`;
 }
-
-const percentEncode = (text: string): string =>
-  [...Buffer.from(text)].map((byte) => `%${byte.toString(16).padStart(2, "0")}`).join("");

@@ -1,8 +1,8 @@
 /** Allocates devices for claims on one node. Pure, except for generating share IDs. */
 import type { AllocationResult } from "../../../api/kinds/schema/api/resource.v1.js";
+import type { Node } from "../../../client/api.js";
 import type { SelectableNode } from "../../../client/helpers/nodes.js";
 import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
-import type { Node } from "../../volume/api.js";
 import { skipsNodeOperations } from "../features.js";
 import { DeviceLedger, type DeviceSearchInput } from "./ledger.js";
 import { gatherPools, type SliceLister } from "./pools.js";

@@ -3,21 +3,14 @@
  * kubernetes-csi/external-attacher pkg/controller (csi_handler.go, util.go).
  */
 
-import type { VolumeAttachment } from "../../../client/api.js";
-import { VOLUME_ATTACHMENTS } from "../../../client/api.js";
+import type { PersistentVolume, VolumeAttachment } from "../../../client/api.js";
+import { PERSISTENT_VOLUMES, VOLUME_ATTACHMENTS } from "../../../client/api.js";
 import type { Client } from "../../../client/client.js";
 import type { ControllerContext } from "../../../client/controller/types.js";
 import { errorMessage, ignoreErrors, isNotFound } from "../../../client/errors.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
-import {
-  hasFinalizer,
-  type KubeMeta,
-  PERSISTENT_VOLUMES,
-  type PersistentVolume,
-  withFinalizer,
-  withoutFinalizer,
-} from "../api.js";
+import { hasFinalizer, type KubeMeta, withFinalizer, withoutFinalizer } from "../api.js";
 import type { VolumeDriver, VolumeDriverLookup } from "../driver/driver.js";
 import { requireSecret } from "../secrets.js";
 import { BY_VOLUME } from "./api.js";

@@ -3,27 +3,31 @@
  * the pods of a claim and the attachments of a node, so pods without claims cause no work.
  */
 
-import type { CSIDriver, VolumeAttachment } from "../../../client/api.js";
-import { CSI_DRIVERS, keyOf, VOLUME_ATTACHMENTS } from "../../../client/api.js";
+import type {
+  CSIDriver,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  VolumeAttachment,
+} from "../../../client/api.js";
+import {
+  CSI_DRIVERS,
+  keyOf,
+  NODES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  PODS,
+  splitKey,
+  VOLUME_ATTACHMENTS,
+} from "../../../client/api.js";
 import { CHANGES_ONLY } from "../../../client/client.js";
 import type { Controller, ControllerContext, WorkQueue } from "../../../client/controller/types.js";
 import { isControllerAttached, translateToCsi } from "../../../client/helpers/attachable-volumes.js";
 import { isNodeReady } from "../../../client/helpers/nodes.js";
 import { indexByNode } from "../../../client/helpers/pod-util.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
-import {
-  claimKeysOf,
-  NODES,
-  type Node,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  PODS,
-  PODS_BY_CLAIM,
-  type Pod,
-  splitKey,
-} from "../api.js";
+import { claimKeysOf, PODS_BY_CLAIM } from "../api.js";
 import type { VolumeDriverLookup } from "../driver/driver.js";
 import { explainAttachFailure } from "../explanations.js";
 import { BY_NODE, BY_UNIQUE_NAME, BY_VOLUME, nodeKeys, uniqueNameKeys, volumeKeys } from "./api.js";

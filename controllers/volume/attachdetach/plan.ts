@@ -5,11 +5,11 @@
  */
 import { createHash } from "node:crypto";
 import type { Features } from "../../../api/kinds/releases/types.js";
-import type { VolumeAttachment } from "../../../client/api.js";
+import type { Node, PersistentVolume, Pod, VolumeAttachment } from "../../../client/api.js";
+import { keyOf } from "../../../client/api.js";
 import type { AttachableVolume } from "../../../client/helpers/attachable-volumes.js";
 import { isNodeReady } from "../../../client/helpers/nodes.js";
 import { isPodTerminal, isTerminating } from "../../../client/helpers/pod-util.js";
-import { keyOf, type Node, type PersistentVolume, type Pod } from "../api.js";
 
 /** How long the controller waits for an unhealthy node to unmount a volume. */
 export const MAX_WAIT_FOR_UNMOUNT_MS = 6 * 60_000;

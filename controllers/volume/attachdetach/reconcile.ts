@@ -1,7 +1,7 @@
 /** Creates and deletes VolumeAttachments, records their Events, and maintains each Node's `status.volumesAttached`. */
 
-import type { CSIDriver, VolumeAttachment } from "../../../client/api.js";
-import { VOLUME_ATTACHMENTS } from "../../../client/api.js";
+import type { CSIDriver, Node, PersistentVolume, Pod, VolumeAttachment } from "../../../client/api.js";
+import { NODES, VOLUME_ATTACHMENTS } from "../../../client/api.js";
 import type { Client, Informer } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import { controllerClient } from "../../../client/controller/context.js";
@@ -16,7 +16,7 @@ import {
 } from "../../../client/helpers/attachable-volumes.js";
 import { parseTime } from "../../../client/helpers/time.js";
 import type { VolumeInformers } from "../api.js";
-import { NODES, type Node, type PersistentVolume, PODS_BY_CLAIM, type Pod } from "../api.js";
+import { PODS_BY_CLAIM } from "../api.js";
 import { explainDeletedNodeWait } from "../explanations.js";
 import { BY_NODE, BY_UNIQUE_NAME, BY_VOLUME } from "./api.js";
 import {

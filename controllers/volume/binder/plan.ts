@@ -5,6 +5,10 @@
 
 import type { Features } from "../../../api/kinds/releases/types.js";
 import { defaultClass } from "../../../api/kinds/storage/storageclass/default-class.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
+import { keyOf } from "../../../client/api.js";
+import { PROVISIONED_BY } from "../../../client/disks/disk-identity.js";
+import { migratedDriver } from "../../../client/helpers/attachable-volumes.js";
 import type { PlannedEvent } from "../../runtime/planned-event.js";
 import {
   annotation,
@@ -17,12 +21,7 @@ import {
   EXTERNAL_FINALIZER,
   hasAnnotation,
   IN_TREE_FINALIZER,
-  keyOf,
   MIGRATED_TO_ANNOTATION,
-  migratedDriver,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  PROVISIONED_BY,
   SELECTED_NODE_ANNOTATION,
   STORAGE_PROVISIONER_ANNOTATION,
   type StorageClass,

@@ -1,10 +1,14 @@
 /** Carries out the binder's plans: syncClaim, syncVolume, reclaiming, and the in-tree provisioner. */
 
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
+import { keyOf, NODES, PERSISTENT_VOLUMES, splitKey } from "../../../client/api.js";
 import type { Client } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import type { ControllerContext } from "../../../client/controller/types.js";
+import { PROVISIONED_BY } from "../../../client/disks/disk-identity.js";
 import { errorMessage, isAlreadyExists, isNotFound } from "../../../client/errors.js";
 import type { DecisionNotes } from "../../../client/explanations/journal.js";
+import { migratedDriver } from "../../../client/helpers/attachable-volumes.js";
 import { isPodTerminal } from "../../../client/helpers/pod-util.js";
 import type { PlannedEvent } from "../../runtime/planned-event.js";
 import type { VolumeInformers } from "../api.js";
@@ -13,20 +17,12 @@ import {
   BETA_STORAGE_PROVISIONER,
   hasFinalizer,
   IN_TREE_FINALIZER,
-  keyOf,
   MIGRATED_TO_ANNOTATION,
-  migratedDriver,
   NO_PROVISIONER,
-  NODES,
-  PERSISTENT_VOLUMES,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
   PODS_BY_CLAIM,
-  PROVISIONED_BY,
   SELECTED_NODE_ANNOTATION,
   STORAGE_PROVISIONER_ANNOTATION,
   type StorageClass,
-  splitKey,
   withClaimGvk,
   withoutFinalizer,
   withVolumeGvk,

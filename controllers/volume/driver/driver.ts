@@ -4,7 +4,8 @@
  * failure.
  */
 import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../api/kinds/schema/api/core.v1.js";
-import type { Node, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../api.js";
+import type { Node, PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
+import type { StorageClass } from "../api.js";
 
 /** The source of a new volume's files: another volume, or a snapshot identified by its handle. */
 export type ContentSource = { readonly volume: PersistentVolume } | { readonly snapshot: string };

@@ -5,18 +5,12 @@
  */
 import { HOSTNAME_LABEL, REGION_LABEL, ZONE_LABEL } from "../../../api/kinds/core/node/labels.js";
 import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Node, PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
 import { deriveUid, provisionedHandle, sha256Hex } from "../../../client/disks/disk-identity.js";
 import { translateToCsi } from "../../../client/helpers/attachable-volumes.js";
 import { HOSTPATH_DRIVER, HOSTPATH_NODE_LABEL } from "../../../client/helpers/hostpath-driver.js";
 import { bytesToQuantity, quantityToNumber } from "../amount.js";
-import {
-  annotation,
-  type Node,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  SELECTED_NODE_ANNOTATION,
-  type StorageClass,
-} from "../api.js";
+import { annotation, SELECTED_NODE_ANNOTATION, type StorageClass } from "../api.js";
 import {
   type AccessRule,
   azureDiskAccess,

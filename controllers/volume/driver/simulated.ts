@@ -1,7 +1,9 @@
 /** Turns the driver models of models.ts into working drivers that store each volume in a directory. */
 import { existsSync } from "node:fs";
+import type { PersistentVolume } from "../../../client/api.js";
+import { PROVISIONED_BY } from "../../../client/disks/disk-identity.js";
 import { quantityToNumber } from "../amount.js";
-import { hasAnnotation, type PersistentVolume, PROVISIONED_BY } from "../api.js";
+import { hasAnnotation } from "../api.js";
 import { volumeCapacity } from "../match.js";
 import type { VolumeDirectories } from "../provisioner/directory.js";
 import type { ContentSource, SnapshotStorage, TakenSnapshot, VolumeDriver, VolumeDriverLookup } from "./driver.js";

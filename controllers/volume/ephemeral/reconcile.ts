@@ -4,20 +4,14 @@
  */
 
 import type { PersistentVolumeClaimTemplate } from "../../../api/kinds/schema/api/core.v1.js";
-import { withGvk } from "../../../client/api.js";
+import type { PersistentVolumeClaim, Pod } from "../../../client/api.js";
+import { PERSISTENT_VOLUME_CLAIMS, splitKey, withGvk } from "../../../client/api.js";
 import type { Informer, ResourceClient } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import { controllerClient } from "../../../client/controller/context.js";
 import type { ControllerContext } from "../../../client/controller/types.js";
 import { errorMessage } from "../../../client/errors.js";
-import {
-  claimIsForPod,
-  claimNameOf,
-  PERSISTENT_VOLUME_CLAIMS,
-  type PersistentVolumeClaim,
-  type Pod,
-  splitKey,
-} from "../api.js";
+import { claimIsForPod, claimNameOf } from "../api.js";
 
 export class EphemeralVolumes {
   private readonly client: ResourceClient<PersistentVolumeClaim>;

@@ -3,6 +3,7 @@
  * kubernetes-csi/external-resizer pkg/controller/expand_and_recover.go, resize_status.go.
  */
 import type { PersistentVolumeClaimCondition } from "../../../api/kinds/schema/api/core.v1.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
 import {
   markResizeFinished,
   mergeResizeConditions,
@@ -12,7 +13,7 @@ import {
   withResizeState,
 } from "../../../client/helpers/claim-resize.js";
 import { quantityToNumber } from "../amount.js";
-import { hasAnnotation, type PersistentVolume, type PersistentVolumeClaim, PRE_RESIZE_CAPACITY } from "../api.js";
+import { hasAnnotation, PRE_RESIZE_CAPACITY } from "../api.js";
 import { requestedStorage, volumeCapacity } from "../match.js";
 
 export const claimCapacity = (claim: PersistentVolumeClaim): string => claim.status?.capacity?.storage ?? "0";

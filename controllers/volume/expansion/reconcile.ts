@@ -2,21 +2,16 @@
  * As upstream, the expand controller only reports that an external resizer must expand the volume. Source:
  * pkg/controller/volume/expand/expand_controller.go.
  */
+
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
+import { splitKey } from "../../../client/api.js";
 import type { Informer } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import { controllerClient } from "../../../client/controller/context.js";
 import type { ControllerContext } from "../../../client/controller/types.js";
+import { PROVISIONED_BY } from "../../../client/disks/disk-identity.js";
 import { quantityToNumber } from "../amount.js";
-import {
-  annotation,
-  MIGRATED_TO_ANNOTATION,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  PROVISIONED_BY,
-  STORAGE_RESIZER_ANNOTATION,
-  splitKey,
-  withClaimGvk,
-} from "../api.js";
+import { annotation, MIGRATED_TO_ANNOTATION, STORAGE_RESIZER_ANNOTATION, withClaimGvk } from "../api.js";
 import { requestedStorage } from "../match.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import { claimCapacity, wantsExpansion } from "./plan.js";

@@ -2,6 +2,9 @@
  * Simulates the external-resizer sidecar for all drivers: calls the driver as plan.ts decides, and records the progress
  * in the claim and volume. Source: kubernetes-csi/external-resizer pkg/controller.
  */
+
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
+import { splitKey } from "../../../client/api.js";
 import type { Client } from "../../../client/client.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { errorMessage } from "../../../client/errors.js";
@@ -14,12 +17,9 @@ import type { VolumeInformers } from "../api.js";
 import {
   annotation,
   hasAnnotation,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
   PODS_BY_CLAIM,
   PRE_RESIZE_CAPACITY,
   STORAGE_RESIZER_ANNOTATION,
-  splitKey,
   volumeClass,
   withClaimGvk,
 } from "../api.js";

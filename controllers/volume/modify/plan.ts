@@ -3,8 +3,8 @@
  * kubernetes-csi/external-resizer pkg/modifycontroller.
  */
 import type { PersistentVolumeClaimCondition } from "../../../api/kinds/schema/api/core.v1.js";
+import type { PersistentVolumeClaim } from "../../../client/api.js";
 import { withClaimStatus } from "../../../client/helpers/claim-resize.js";
-import type { PersistentVolumeClaim } from "../api.js";
 import { DriverError } from "../driver/errors.js";
 
 /** The outcome of the last attempt to modify a claim's volume. */

@@ -1,15 +1,10 @@
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
+import { keyOf, splitKey } from "../../../client/api.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
 import type { VolumeInformers } from "../api.js";
-import {
-  type AttributesClass,
-  keyOf,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  splitKey,
-  withClaimGvk,
-} from "../api.js";
+import { type AttributesClass, withClaimGvk } from "../api.js";
 import type { VolumeDriver, VolumeDriverLookup } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "../expansion/slow-set.js";

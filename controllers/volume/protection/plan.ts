@@ -2,15 +2,9 @@
  * Decides when to remove the protection finalizers of claims and volumes. Pure. Sources:
  * pkg/controller/volume/pvcprotection, pkg/controller/volume/pvprotection.
  */
-import {
-  claimIsForPod,
-  claimNameOf,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  type Pod,
-  PV_PROTECTION_FINALIZER,
-  PVC_PROTECTION_FINALIZER,
-} from "../api.js";
+
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../client/api.js";
+import { claimIsForPod, claimNameOf, PV_PROTECTION_FINALIZER, PVC_PROTECTION_FINALIZER } from "../api.js";
 
 export type ProtectionAction = "add" | "remove" | "leave";
 

@@ -1,4 +1,7 @@
 /** Maintains the protection finalizers of claims and volumes, and the claims' Unused condition. */
+
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../client/api.js";
+import { PERSISTENT_VOLUME_CLAIMS, splitKey } from "../../../client/api.js";
 import type { Client, Informer } from "../../../client/client.js";
 import { controllerClient } from "../../../client/controller/context.js";
 import type { ControllerContext } from "../../../client/controller/types.js";
@@ -7,14 +10,9 @@ import type { DecisionNotes } from "../../../client/explanations/journal.js";
 import {
   hasFinalizer,
   type KubeMeta,
-  PERSISTENT_VOLUME_CLAIMS,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
   PODS_BY_CLAIM,
-  type Pod,
   PV_PROTECTION_FINALIZER,
   PVC_PROTECTION_FINALIZER,
-  splitKey,
   withFinalizer,
   withoutFinalizer,
 } from "../api.js";

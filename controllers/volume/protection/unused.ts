@@ -1,8 +1,9 @@
 /** Decides a claim's Unused condition. Pure. Source: updateUnusedCondition in pkg/controller/volume/pvcprotection. */
 import type { Features } from "../../../api/kinds/releases/index.js";
+import type { PersistentVolumeClaim, Pod } from "../../../client/api.js";
 import { isPodTerminal, isTerminating } from "../../../client/helpers/pod-util.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
-import { claimIsForPod, claimNameOf, type PersistentVolumeClaim, type Pod } from "../api.js";
+import { claimIsForPod, claimNameOf } from "../api.js";
 
 const IN_USE = { status: "False", reason: "PodUsingPVC", message: "A pod is currently referencing this PVC" };
 const UNUSED = { status: "True", reason: "NoPodsUsingPVC", message: "No pods are currently referencing this PVC" };

@@ -1,9 +1,9 @@
 /** Decides when a provisioner may delete a volume's disk. */
 
-import type { VolumeAttachment } from "../../../client/api.js";
+import type { PersistentVolume, VolumeAttachment } from "../../../client/api.js";
 import type { Informer } from "../../../client/client.js";
 import { identifyDisk } from "../../../client/disks/disk-identity.js";
-import { EXTERNAL_FINALIZER, hasFinalizer, type PersistentVolume } from "../api.js";
+import { EXTERNAL_FINALIZER, hasFinalizer } from "../api.js";
 import type { VolumeDriver } from "../driver/driver.js";
 
 /** The index of volumes by their disk. */

@@ -1,12 +1,12 @@
 /** The directories that back disks. A provisioned disk's directory is named after its volume. */
 import { mkdirSync, utimesSync } from "node:fs";
 import { join, sep } from "node:path";
+import type { PersistentVolume } from "../../../client/api.js";
 import { canAdvance } from "../../../client/clock/clock.js";
 import type { ControllerContext } from "../../../client/controller/types.js";
 import { createDiskFolders, type DiskFolders, isDiskFolderName } from "../../../client/disks/disk-folders.js";
 import { removeFileSync, removeTree, removeTreeSync } from "../../../host/files/remove-tree.js";
 import { moveToTrash } from "../../../host/files/trash.js";
-import type { PersistentVolume } from "../api.js";
 import { createSnapshotFolders, type SnapshotFolders, type VolumeCopier } from "./snapshot-folders.js";
 
 /** Removes the files of a volume. Throws if some may remain. */

@@ -2,15 +2,10 @@
  * The in-tree host-path provisioner and deleter of kube-controller-manager. Source: pkg/volume/hostpath/host_path.go.
  * Unlike upstream, it removes nothing outside the cluster's own volumes directory.
  */
-import {
-  BOUND_BY_CONTROLLER,
-  claimReference,
-  IN_TREE_FINALIZER,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  PROVISIONED_BY,
-  type StorageClass,
-} from "../api.js";
+
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
+import { PROVISIONED_BY } from "../../../client/disks/disk-identity.js";
+import { BOUND_BY_CONTROLLER, claimReference, IN_TREE_FINALIZER, type StorageClass } from "../api.js";
 import type { VolumeDirectories } from "./directory.js";
 
 export const HOST_PATH_PLUGIN = "kubernetes.io/host-path";

@@ -5,7 +5,7 @@
 import type { CSIPersistentVolumeSource } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import { isDNS1123Label, isDNS1123Subdomain } from "../../../api/machinery/names.js";
-import type { PersistentVolumeClaim } from "../api.js";
+import type { PersistentVolumeClaim } from "../../../client/api.js";
 import type { DriverParameters } from "../driver/driver.js";
 
 const PREFIX = "csi.storage.k8s.io/";

@@ -3,10 +3,12 @@
  * sigs.k8s.io/sig-storage-lib-external-provisioner controller (shouldProvision, shouldDelete).
  */
 
-import type { VolumeAttachment } from "../../../client/api.js";
+import type { Node, PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from "../../../client/api.js";
+import { keyOf, NODES, PERSISTENT_VOLUMES, splitKey } from "../../../client/api.js";
 import type { Client, Informer } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
+import { PROVISIONED_BY } from "../../../client/disks/disk-identity.js";
 import { errorMessage, ignoreErrors, isAlreadyExists, isNotFound } from "../../../client/errors.js";
 import type { DecisionNotes } from "../../../client/explanations/journal.js";
 import type { VolumeInformers } from "../api.js";
@@ -17,18 +19,10 @@ import {
   claimReference,
   EXTERNAL_FINALIZER,
   hasFinalizer,
-  keyOf,
   MIGRATED_TO_ANNOTATION,
-  NODES,
-  type Node,
-  PERSISTENT_VOLUMES,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  PROVISIONED_BY,
   SELECTED_NODE_ANNOTATION,
   STORAGE_PROVISIONER_ANNOTATION,
   type StorageClass,
-  splitKey,
   withClaimGvk,
   withFinalizer,
   withoutFinalizer,

@@ -3,7 +3,10 @@
  * (GenerateAccessibilityRequirements), csi-translation-lib TranslateInTreeStorageClassToCSI.
  */
 import { ZONE_LABEL } from "../../../api/kinds/core/node/labels.js";
-import { keyOf, migratedDriver, type Node, type PersistentVolumeClaim, type StorageClass } from "../api.js";
+import type { Node, PersistentVolumeClaim } from "../../../client/api.js";
+import { keyOf } from "../../../client/api.js";
+import { migratedDriver } from "../../../client/helpers/attachable-volumes.js";
+import type { StorageClass } from "../api.js";
 import type { ContentSource } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { volumeFitsNode } from "../match.js";

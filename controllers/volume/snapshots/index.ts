@@ -1,10 +1,12 @@
 /** Volume snapshots are custom resources, so their controllers run only while the CRDs exist. */
+
+import type { PersistentVolumeClaim } from "../../../client/api.js";
+import { keyOf } from "../../../client/api.js";
 import type { ResourceRef } from "../../../client/client.js";
 import type { ControllerContext, RunningController } from "../../../client/controller/types.js";
 import type { DecisionNotes } from "../../../client/explanations/journal.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../../runtime/served-resources.js";
-import { keyOf, type PersistentVolumeClaim } from "../api.js";
 import type { VolumeDriverLookup } from "../driver/driver.js";
 import { CLAIMS_BY_SOURCE, dataSourceOf, sourceKey } from "../provisioner/source.js";
 import {

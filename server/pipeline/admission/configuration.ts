@@ -1,11 +1,11 @@
 /** Reads a file for `--admission-control-config-file`. Source: apiserver pkg/admission/config.go. */
 
+import { apiVersionOf } from "../../../api/kinds/kind.js";
 import type { PodSecuritySettings } from "../../../api/kinds/podsecurity/settings.js";
 import type { AdmissionConfiguration } from "../../../api/kinds/schema/api/apiserver.v1.js";
 import { type BuiltInSchema, builtInSchema } from "../../../api/kinds/schema/schema.js";
 import { DecodeError } from "../../../api/machinery/decode-error.js";
 import { stringifyLossless } from "../../../api/machinery/exact.js";
-import { apiVersionText } from "../../codec/body.js";
 import { createNotRegisteredError, readDocument } from "../../codec/document.js";
 import { type AdmissionPluginFlags, type AdmissionSettings, isPluginEnabled } from "./plugin-flags.js";
 
@@ -82,7 +82,7 @@ async function decodeStrictly<T>(text: string, format: ConfigurationFormat, erro
     const { gvk, decode } = await readDocument(text);
     if (gvk.kind === "") throw new DecodeError(`Object 'Kind' is missing in '${text}'`);
     if (gvk.version === "") throw new DecodeError(`Object 'apiVersion' is missing in '${text}'`);
-    if (gvk.kind !== format.kind || !format.apiVersions.includes(apiVersionText(gvk)))
+    if (gvk.kind !== format.kind || !format.apiVersions.includes(apiVersionOf(gvk)))
       throw createNotRegisteredError(gvk);
     const { object, strictErrors } = decode(format.schema);
     if (strictErrors.length > 0) throw new DecodeError(`strict decoding error: ${strictErrors.join(", ")}`);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import type { Pod } from "../../../client/api.js";
 import { podInfo } from "../../../controllers/scheduler/node-info.js";
-import type { Pod } from "../../../controllers/volume/api.js";
 
 const container = { name: "a", resources: { requests: { cpu: "1" } } };
 const more = { cpu: "2" };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import type { Pod } from "../../../client/api.js";
 import type { SchedulerPlugin } from "../../../controllers/scheduler/filters.js";
 import { type HintResources, shouldRequeuePod } from "../../../controllers/scheduler/hints.js";
 import { podInfo } from "../../../controllers/scheduler/node-info.js";
-import type { Pod } from "../../../controllers/volume/api.js";
 import { claim, node, pod, storageClass, volume, withClaim } from "../volume/support.js";
 import { schedulingContext } from "./support.js";
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
+import type { Pod } from "../../../client/api.js";
 import { ClusterInfo } from "../../../controllers/scheduler/cluster-info.js";
 import { joinSelectors } from "../../../controllers/scheduler/default-selector.js";
 import type { PodMatcher } from "../../../controllers/scheduler/matching-pods.js";
 import { podInfo } from "../../../controllers/scheduler/node-info.js";
-import type { Pod } from "../../../controllers/volume/api.js";
 
 const pod = (name: string, set: string, rest: object = {}): Pod =>
   ({

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { canonicalImage } from "../../../api/machinery/image-reference.js";
+import type { Node, Pod } from "../../../client/api.js";
 import { ClusterInfo } from "../../../controllers/scheduler/cluster-info.js";
 import { scoreImages } from "../../../controllers/scheduler/image-score.js";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
-import type { Node, Pod } from "../../../controllers/volume/api.js";
 import { imageID } from "../../../kubelet/pod/identity.js";
 import { claim, FakeVolumeCluster, node, pod, storageClass, volume, withClaim } from "../volume/support.js";
 import { boundClaim, pinnedToHost } from "./support.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import type { Pod } from "../../../client/api.js";
 import { podRequests } from "../../../controllers/scheduler/resources.js";
-import type { Pod } from "../../../controllers/volume/api.js";
 import { node, pod } from "../volume/support.js";
 import { claim, firstAvailable, formatAllocation, request, slice } from "./allocator/support.js";
 import { type PlacedPod, plan, schedulingMessage } from "./support.js";

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
+import type { Node, Pod } from "../../../client/api.js";
 import { ClusterInfo } from "../../../controllers/scheduler/cluster-info.js";
 import { joinSelectors } from "../../../controllers/scheduler/default-selector.js";
 import { type NodeInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
 import { balanceScore } from "../../../controllers/scheduler/scores.js";
 import { scoreSpread } from "../../../controllers/scheduler/spread-score.js";
-import type { Node, Pod } from "../../../controllers/volume/api.js";
 import { node, pod } from "../volume/support.js";
 import { schedulingContext, schedulingMessage } from "./support.js";
 

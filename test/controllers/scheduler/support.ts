@@ -1,7 +1,15 @@
 /** Builds the scheduler's view of a cluster from a short description, and schedules a pod in it. */
 
 import { getRelease } from "../../../api/kinds/releases/index.js";
-import type { CSIDriver, PodDisruptionBudget, VolumeAttachment } from "../../../client/api.js";
+import type {
+  CSIDriver,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  PodDisruptionBudget,
+  VolumeAttachment,
+} from "../../../client/api.js";
 import type { ResourceClaim, ResourceSlice } from "../../../client/helpers/resource-claims.js";
 import type { CSIStorageCapacity } from "../../../controllers/scheduler/capacity.js";
 import { ClusterInfo } from "../../../controllers/scheduler/cluster-info.js";
@@ -11,13 +19,7 @@ import type { CSINode } from "../../../controllers/scheduler/listers.js";
 import { podInfo } from "../../../controllers/scheduler/node-info.js";
 import { Nominations } from "../../../controllers/scheduler/nominations.js";
 import { planPod } from "../../../controllers/scheduler/plan.js";
-import type {
-  Node,
-  PersistentVolume,
-  PersistentVolumeClaim,
-  Pod,
-  StorageClass,
-} from "../../../controllers/volume/api.js";
+import type { StorageClass } from "../../../controllers/volume/api.js";
 import { claim, node, type pod } from "../volume/support.js";
 import { deviceFacts, gpuClass } from "./allocator/support.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../controllers/volume/api.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
 import { findBestMatch, findMismatches } from "../../../controllers/volume/match.js";
 
 const CLAIM: PersistentVolumeClaim = {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { PersistentVolumeClaim } from "../../../client/api.js";
 import { createClient } from "../../../client/index.js";
-import type { PersistentVolumeClaim } from "../../../controllers/volume/api.js";
 import type { VolumeDriver } from "../../../controllers/volume/driver/driver.js";
 import { DriverError, type GrpcCode } from "../../../controllers/volume/driver/errors.js";
 import { RETRY_MAX_MS } from "../../../controllers/volume/expansion/slow-set.js";

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RELEASE, getRelease } from "../../../api/kinds/releases/index.js";
 import { defaultClass } from "../../../api/kinds/storage/storageclass/default-class.js";
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../client/api.js";
 import { nodeSelectorMatches } from "../../../client/helpers/nodes.js";
 import { quantityToNumber } from "../../../controllers/volume/amount.js";
-import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../../controllers/volume/api.js";
+import type { StorageClass } from "../../../controllers/volume/api.js";
 import {
   type ClaimPlanInput,
   deletionFinalizers,

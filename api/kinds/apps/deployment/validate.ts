@@ -117,10 +117,6 @@ const COUNTERS = [
 export const validateDeploymentStatusUpdate = (object: Deployment, old: Deployment): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateCounters(object.status ?? {}, COUNTERS),
-  ...validateReplicaCounters(
-    object.status ?? {},
-    ["updatedReplicas", "readyReplicas", "availableReplicas"],
-    "readyReplicas",
-  ),
+  ...validateReplicaCounters(object.status ?? {}, ["updatedReplicas", "readyReplicas", "availableReplicas"]),
   ...validateCollisionCount(object.status, old.status),
 ];

@@ -78,11 +78,7 @@ export const replicaSet: Kind<ReplicaSet> = {
         "observedGeneration",
         "terminatingReplicas",
       ]),
-      ...validateReplicaCounters(
-        object.status ?? {},
-        ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"],
-        "readyReplicas",
-      ),
+      ...validateReplicaCounters(object.status ?? {}, ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"]),
     ],
   }),
   scale: workloadScale,

@@ -106,7 +106,7 @@ type ReplicaCounter = "replicas" | `${"ready" | "available" | "current" | "updat
 export function validateReplicaCounters(
   status: Partial<Record<ReplicaCounter, number>>,
   fields: readonly ReplicaCounter[],
-  readyName: string,
+  readyName = "readyReplicas",
 ): FieldError[] {
   const getCount = (field: ReplicaCounter): number => Number(status[field] ?? 0);
   const errors = fields

@@ -145,11 +145,7 @@ export const replicationController: Kind<ReplicationController> = {
     validateUpdate: (object, old) => [
       ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
       ...validateCounters(object.status ?? {}, COUNTERS),
-      ...validateReplicaCounters(
-        object.status ?? {},
-        ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"],
-        "readyReplicas",
-      ),
+      ...validateReplicaCounters(object.status ?? {}, ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"]),
     ],
   }),
   scale: {

@@ -1,6 +1,8 @@
 /**
  * Checks a certificate's structure, with Go's error messages. Source: Go's crypto/x509 parseCertificate, on cryptobyte.
  */
+
+import { resultOrError } from "../../../machinery/unless-throws.js";
 import { DerError, DerReader } from "../../certificates/der.js";
 
 /** DER tags. */
@@ -51,11 +53,6 @@ function assertValidStructure(der: Buffer): void {
 
 /** Returns an error message if a certificate's outer structure is malformed. */
 export function validateCertificateStructure(der: Buffer): string | undefined {
-  try {
-    assertValidStructure(der);
-    return undefined;
-  } catch (error) {
-    if (error instanceof DerError) return error.message;
-    throw error;
-  }
+  const result = resultOrError(DerError, () => assertValidStructure(der));
+  return result instanceof DerError ? result.message : undefined;
 }

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { VOLUME_ATTACHMENTS } from "../../../../client/api.js";
-import { PERSISTENT_VOLUMES } from "../../../../controllers/volume/api.js";
+import { PERSISTENT_VOLUMES, VOLUME_ATTACHMENTS } from "../../../../client/api.js";
 import { ExternalAttacher } from "../../../../controllers/volume/attachdetach/attacher.js";
 import type { VolumeDriver } from "../../../../controllers/volume/driver/driver.js";
 import { FakeVolumeCluster, volume } from "../support.js";

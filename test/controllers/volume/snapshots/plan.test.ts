@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../../controllers/volume/api.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../../client/api.js";
 import { findDriverModel } from "../../../../controllers/volume/driver/models.js";
 import type {
   VolumeSnapshot,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { PersistentVolumeClaim, StorageClass } from "../../../../controllers/volume/api.js";
+import type { PersistentVolumeClaim } from "../../../../client/api.js";
+import type { StorageClass } from "../../../../controllers/volume/api.js";
 import { requireSnapshotSource } from "../../../../controllers/volume/provisioner/source.js";
 import type { VolumeSnapshot, VolumeSnapshotContent } from "../../../../controllers/volume/snapshots/api.js";
 
