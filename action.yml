@@ -1,5 +1,5 @@
 name: Set up mockube
-description: Puts mockube on the PATH, and optionally starts a cluster. The job's Node stays as it is.
+description: Puts mockube on the PATH, and optionally checks a chart or starts a cluster. The job's Node stays as it is.
 
 inputs:
   archive:
@@ -12,6 +12,12 @@ inputs:
     default: "false"
   args:
     description: Flags of `mockube up`, except those that choose the state folder. Quotes group words, and nothing is expanded.
+    default: ""
+
+  check:
+    description: >-
+      Arguments of `mockube check`, such as `chart --against HEAD^`. The step fails unless the check passes. Quotes group words,
+      and nothing is expanded.
     default: ""
 
 outputs:
@@ -66,3 +72,14 @@ runs:
         echo "--port 0 --dns-port 0 --no-page $ARGS" | xargs mockube up --detach --state "$MOCKUBE_STATE" --kubeconfig "$folder/kubeconfig"
         printf 'KUBECONFIG=%s\nMOCKUBE_STATE=%s\n' "$folder/kubeconfig" "$MOCKUBE_STATE" >>"$GITHUB_ENV"
         echo "kubeconfig=$folder/kubeconfig" >>"$GITHUB_OUTPUT"
+    - name: Check
+      if: inputs.check != ''
+      shell: bash
+      env:
+        ARGS: ${{ inputs.check }}
+      run: |
+        # xargs would replace the exit code.
+        words=$(echo "$ARGS" | xargs printf '%s\n')
+        arguments=()
+        while IFS= read -r word; do arguments+=("$word"); done <<<"$words"
+        mockube check "${arguments[@]}"

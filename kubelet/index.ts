@@ -124,7 +124,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       const cutOffNodes = new CutOffNodes(clusterContext.informers, networkFaults);
       const ctx = { ...clusterContext, informers: cutOffNodes.informers };
       const { behaviour, leaseRenewMs = 10_000, endpointOf } = options;
-      const { containerMode, onSkip, isSecretUnknown, needsResult } = options;
+      const { containerMode, isOpaque, onSkip, isSecretUnknown, needsResult } = options;
       const { release } = ctx;
 
       const network = createAddressAllocator(options.serviceCidr);
@@ -146,7 +146,16 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
         inherited,
         onNotice: options.onNotice,
         ...(options.programRuntime
-          ? { programRuntime: { containerMode, onSkip, isSecretUnknown, needsResult, ...options.programRuntime } }
+          ? {
+              programRuntime: {
+                containerMode,
+                isOpaque,
+                onSkip,
+                isSecretUnknown,
+                needsResult,
+                ...options.programRuntime,
+              },
+            }
           : {}),
       });
       expected = undefined;

@@ -2,11 +2,13 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { didYouMean } from "../../api/kinds/nearest.js";
 import { parseDuration, TimeError } from "../../api/kinds/time.js";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
+import type { FlagKey } from "../../cluster/options/flags/types.js";
 import type { CheckReport } from "../../diagnosis/check/index.js";
 import { formatReport } from "../../diagnosis/check/report.js";
 import { FINDING_CODES, FINDINGS, type Severity } from "../../diagnosis/findings/codes.js";
 import { formatTarget } from "../../diagnosis/findings/finding.js";
 import { UserError } from "../../host/user-error.js";
+import { commandLineFlags, flagOption, refuseConflicts } from "../flags/cluster-flags.js";
 import { green, print, printJson, printProgress, printStderr, red, warn } from "../output/print.js";
 import { kubeconfigParameter } from "../selection/suggested-commands.js";
 import { addTargetFlags, type ListFlags, resolveKubeconfig } from "../selection/target.js";
@@ -14,6 +16,9 @@ import { addTargetFlags, type ListFlags, resolveKubeconfig } from "../selection/
 interface CheckFlags extends ListFlags {
   readonly namespace?: string;
   readonly timeout: string;
+  readonly against?: string;
+  readonly release?: string;
+  readonly values?: readonly string[];
   readonly minUptime: string;
   readonly allNotes?: boolean;
   readonly failOnWarnings?: boolean;
@@ -38,12 +43,86 @@ function parseCodes(text: string, earlier: readonly string[] = []): string[] {
   throw new InvalidArgumentError(`no finding has the code ${JSON.stringify(unknown)}.${hint}`);
 }
 
+const HELM_FLAGS = {
+  set: "set a chart's value, as in Helm",
+  "set-string": "set a chart's value to a string",
+  "set-json": "set a chart's value to JSON",
+  "set-file": "set a chart's value to a file's content",
+};
+
+const HELM_SWITCHES = {
+  "skip-crds": "do not install a chart's folder crds",
+  "skip-schema-validation": "do not validate a chart's values",
+};
+
+/** These decide how the temporary cluster behaves. None of them runs code on the machine, or opens a port. */
+const CLUSTER_FLAGS: readonly FlagKey[] = [
+  "kubernetesVersion",
+  "featureGates",
+  "environment",
+  "nodes",
+  "nodePools",
+  "images",
+  "containers",
+  "strict",
+  "failOnAssumption",
+  "certManager",
+  "gatewayApi",
+  "gatewayClasses",
+  "clusterDomain",
+  "serviceClusterIpRange",
+  "enableAdmissionPlugins",
+  "disableAdmissionPlugins",
+  "admissionControlConfigFile",
+  "webhooks",
+];
+
+/** A rehearsal's clock is driven, so a long wait costs little. */
+const PATH_TIMEOUT = "10m";
+const WITH_PATH = "With a path:";
+const OF_CLUSTER = "The temporary cluster of a path:";
+
+/** Refuses the flags that belong to the other way of checking. */
+function refuseForeignFlags(command: Command): void {
+  const given = command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === "cli");
+  for (const { long, helpGroupHeading } of given) {
+    if (command.args.length === 0 && (helpGroupHeading === WITH_PATH || helpGroupHeading === OF_CLUSTER))
+      throw new UserError(`${long} needs a path, such as a chart's folder`, 2);
+    if (command.args.length > 0 && /^--(name|state|kubeconfig|config)$/.test(long ?? ""))
+      throw new UserError(`${long} cannot be used with a path, which is checked in a temporary cluster`, 2);
+  }
+  refuseConflicts(command);
+}
+
+function addPathFlags(command: Command, helmFlags: string[]): Command {
+  command
+    .optionsGroup(WITH_PATH)
+    .option("--against <ref>", "install this Git revision or folder first, and upgrade it")
+    .option("-f, --values <file>", "a chart's values file; can be repeated", (file, files: string[] = []) => [
+      ...files,
+      file,
+    ]);
+  for (const [name, description] of Object.entries(HELM_FLAGS))
+    command.option(`--${name} <key=value>`, description, (text) => helmFlags.push(`--${name}=${text}`));
+  for (const [name, description] of Object.entries(HELM_SWITCHES))
+    command.option(`--${name}`, description, () => helmFlags.push(`--${name}`));
+  command.option("--release <name>", "name of the Helm release (default: the chart's name)").optionsGroup(OF_CLUSTER);
+  for (const key of CLUSTER_FLAGS) command.addOption(flagOption(key, {}));
+  return command;
+}
+
 export function checkCommand(): Command {
   const command = new Command("check")
-    .description("wait for rollouts, then report what is wrong and what was not run")
-    .option("-n, --namespace <name>", "check only this namespace")
+    .description("report what is wrong with a cluster, or with a chart and its upgrade")
+    .argument("[paths...]", "charts, kustomizations, folders, files or - to rehearse in a temporary cluster")
+    .option("-n, --namespace <name>", "check only this namespace; with a path, install into it")
     .addOption(new Option("-A, --all-namespaces", "check all namespaces, which is the default").conflicts("namespace"))
-    .option("--timeout <duration>", "how long to wait for rollouts and Jobs; 0 does not wait", parseDurationFlag, "60s")
+    .option(
+      "--timeout <duration>",
+      `how long to wait for rollouts and Jobs; 0 does not wait; with a path, ${PATH_TIMEOUT}`,
+      parseDurationFlag,
+      "60s",
+    )
     .option(
       "--min-uptime <duration>",
       "within the timeout, also wait this long after the last workload became ready",
@@ -53,23 +132,42 @@ export function checkCommand(): Command {
     .option("--fail-on-warnings", "exit with code 1 if there are warnings")
     .option("--fail-on <codes>", "exit with code 1 if a warning has one of these comma-separated codes", parseCodes)
     .option("--all-notes", "list every skipped command and real container, instead of their summaries")
-    .option("--json", "print the report as JSON");
-  return addTargetFlags(command)
+    .option("--json", "print the report as JSON")
+    .hook("preAction", refuseForeignFlags);
+  const helmFlags: string[] = [];
+  return addPathFlags(
+    addTargetFlags(command, () => command.args.length === 0),
+    helmFlags,
+  )
     .addHelpText(
       "after",
       `
 Errors, such as a workload that is not ready, give exit code 1. Warnings are
 likely mistakes. Notes say what was not really run. A manual clock is advanced
-while the command waits.
+while the command waits. If a path gets no verdict, the exit code is 2.
 
 Examples:
-  $ mockube exec --from manifests -- mockube check
+  $ mockube check ./chart --against origin/main -f production.yaml
+  $ mockube check deploy/overlays/production
   $ helm install shop ./chart && mockube check --timeout 2m
   $ mockube check --fail-on UnmountedClaim,StaleSecret
   $ mockube check -n shop --fail-on-warnings --json
 `,
     )
-    .action(check);
+    .action(async (paths: string[], flags: CheckFlags) => {
+      validate(flags);
+      if (paths.length === 0) return checkCluster(flags, command);
+      const { runPathCheck } = await import("./check-paths.js");
+      return runPathCheck(paths, {
+        ...flags,
+        valuesFiles: flags.values ?? [],
+        helmFlags,
+        timeoutMs: parseDuration(command.getOptionValueSource("timeout") === "cli" ? flags.timeout : PATH_TIMEOUT),
+        minUptimeMs: parseDuration(flags.minUptime),
+        clusterFlags: commandLineFlags(command),
+        failsOn: (code) => failsOn(flags, code),
+      });
+    });
 }
 
 /** Most checks end sooner, and print only their report. */
@@ -99,13 +197,19 @@ function reportLongWait(
   };
 }
 
-async function check(flags: CheckFlags, command: Command): Promise<void> {
+const failsOn = (flags: CheckFlags, warning: string): boolean =>
+  Boolean(flags.failOnWarnings || flags.failOn?.includes(warning));
+
+function validate(flags: CheckFlags): void {
   if (flags.namespace === "") throw new UserError("--namespace may not be empty");
   for (const code of FINDING_CODES.filter((known) => flags.failOn?.includes(known))) {
     const severities: readonly Severity[] = FINDINGS[code].severities;
     if (severities.every((severity) => severity === "note"))
       warn(`--fail-on ${code} has no effect, because that finding is always a note`);
   }
+}
+
+async function checkCluster(flags: CheckFlags, command: Command): Promise<void> {
   const kubeconfigs = resolveKubeconfig(command, flags);
   const api = await connect(kubeconfigs);
   const kubeconfig = await kubeconfigParameter(api, kubeconfigs);
@@ -128,8 +232,7 @@ async function check(flags: CheckFlags, command: Command): Promise<void> {
   ).finally(clearProgress);
 
   const passed = !report.findings.some(
-    ({ severity, code }) =>
-      severity === "error" || (severity === "warning" && (flags.failOnWarnings || flags.failOn?.includes(code))),
+    ({ severity, code }) => severity === "error" || (severity === "warning" && failsOn(flags, code)),
   );
   if (flags.json) printJson(JSON.stringify({ ...report, passed }, null, 2));
   else print(...formatReport(report, passed ? green("passed") : red("failed"), flags.allNotes));

@@ -18,7 +18,7 @@ export function flagOption(key: FlagKey, defaults: FlagValues = FLAG_DEFAULTS): 
 }
 
 /** Commander's own check would also count a flag that `--no-` turns off. */
-function refuseConflicts(command: Command): void {
+export function refuseConflicts(command: Command): void {
   const active = activeKeys(commandLineFlags(command));
   for (const key of active) {
     const other = FLAGS[key].conflicts?.find((conflicting) => active.includes(conflicting));

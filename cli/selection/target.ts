@@ -24,13 +24,13 @@ export interface ListFlags extends TargetFlags {
   readonly json?: boolean;
 }
 
-export const addTargetFlags = (command: Command): Command =>
+export const addTargetFlags = (command: Command, needsCluster = () => true): Command =>
   addStateFlags(
     command.option(
       "--kubeconfig <file>",
       "kubeconfig of the cluster (default: kubectl's if it points to mockube, otherwise the one in the state folder)",
     ),
-  ).hook("preAction", verifyStateFolder);
+  ).hook("preAction", () => (needsCluster() ? verifyStateFolder(command) : undefined));
 
 /** Adds subcommands that act on a running cluster. The help of the parent and of each of them ends with `examples`. */
 export function addTargetCommands(parent: Command, subcommands: readonly Command[], examples: string): Command {

@@ -115,6 +115,7 @@ export function createClusterPods(
     strict: options.strict,
     savesExecChanges: launcherSettings(options).savesExecChanges,
     containerMode: options.containers,
+    isOpaque: launcherSettings(options).isOpaque,
     isSecretUnknown: (namespace, name) =>
       options.placeholderSecrets === true && skipHistory.isSecretUnknown(namespace, name),
     assumptions: { listImages, onAssumption },

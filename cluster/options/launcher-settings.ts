@@ -1,5 +1,6 @@
 /** Private settings of `startCluster`, for the stand-in for kind, envtest, worker threads, labs and tests. */
 
+import type { Pod } from "../../client/api.js";
 import type { Controller } from "../../client/controller/types.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
 import type { PortRange } from "../../server/pipeline/resources/node-ports.js";
@@ -33,6 +34,8 @@ interface LauncherSettings {
    * all pods together. A restore then copies in slices, and empties the files that it replaces if the disk is full.
    */
   readonly sharedDisk?: DiskLimit;
+  /** Selects the pods that run no simulated program, as if they had the container mode `opaque`. */
+  readonly isOpaque?: (pod: Pod) => boolean;
   /** How long a new container stays unready, unless the user has chosen a pace. */
   readonly defaultUnreadyMs?: number;
   readonly nodePorts?: PortRange;

@@ -7,7 +7,7 @@ import { FixPrinter } from "../findings/fix-steps.js";
 import { foldPods, withoutNumbers } from "../findings/folding.js";
 import type { CheckReport } from "./index.js";
 
-const pluralize = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+export const pluralize = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 /** Replaces the notes about each workload's skipped commands with one. */
 function summarizeSkips(findings: readonly Finding[], caller: Caller): Finding[] {
@@ -109,7 +109,7 @@ function sortByUrgency(findings: readonly Finding[]): Finding[] {
 }
 
 /** Returns a block of lines for each cause. */
-function formatFindings(findings: readonly Finding[]): string[][] {
+export function formatFindings(findings: readonly Finding[]): string[][] {
   const byRoot = Map.groupBy(findings, createRootFinder(findings));
   const groups = [
     ...Map.groupBy(sortByUrgency(findings.filter((finding) => byRoot.has(finding))), identityOf).values(),

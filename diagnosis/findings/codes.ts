@@ -13,6 +13,14 @@ const listOf = (introduction: string, items: readonly string[]): string =>
 export const FINDINGS = {
   NotReady: finding(["error"], "A rollout or Job is unfinished. A CronJob is judged by its latest Job."),
   Failed: finding(["error"], "A Job or pod has failed."),
+  InvalidManifest: finding(
+    ["error"],
+    "A file of a [checked path](../helm.md) cannot be rendered, or the API server refuses its object.",
+  ),
+  UndefinedObject: finding(
+    ["error", "warning"],
+    "A checked path names an object that it [should have defined](../helm.md#what-your-cluster-must-supply). For a claim that nothing contradicts, it is a warning.",
+  ),
   HelmReleaseFailed: finding(["error"], "The latest revision of a Helm release has failed."),
   HelmTestFailed: finding(
     ["error", "warning"],

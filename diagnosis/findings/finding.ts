@@ -12,6 +12,8 @@ export interface Finding {
   readonly code: string;
   /** The object to change. */
   readonly object: NamedObject;
+  /** Set by `mockube check PATH`, to the file that defines the object. */
+  readonly file?: string;
   /**
    * The field to change, or "" if the evidence does not determine one, as when either side of a mismatch could be
    * wrong. List items are identified by name if they have one: `spec.ports[http].targetPort`.
@@ -103,10 +105,13 @@ const SEVERITIES: Readonly<Record<Severity, Phrase>> = {
   note: say`note`,
 };
 
-export const formatHeadline = ({ severity, code, object, message }: Finding, translate: PhraseTranslator): string =>
-  escapeControlCharacters(
-    `${translate(SEVERITIES[severity])}: ${formatTarget(object)}: ${message.split("\n", 1)[0]} [${code}]`,
-  );
+export function formatHeadline(
+  { severity, code, file, object, message }: Finding,
+  translate: PhraseTranslator,
+): string {
+  const parts = [translate(SEVERITIES[severity]), file, object.kind && formatTarget(object), message.split("\n", 1)[0]];
+  return escapeControlCharacters(`${parts.filter(Boolean).join(": ")} [${code}]`);
+}
 
 /** `others` have the same cause. The fix covers their objects too. */
 export function formatFinding(

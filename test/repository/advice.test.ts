@@ -4,6 +4,7 @@ import { projectFiles, read } from "./files.js";
 
 /** Each test takes commands from the messages of these files, and runs them. */
 const FOLLOWED_BY: Readonly<Record<string, readonly string[]>> = {
+  "test/testing/check/isolation.system.test.ts": ["testing/check/kustomization.ts"],
   "test/cli/down-selection.system.test.ts": ["cli/selection/ambiguity.ts"],
   "test/cli/advised-commands.system.test.ts": [
     "cli/advice/advised-command.ts",

@@ -45,6 +45,13 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "cli/commands/user.ts": "kubectl --kubeconfig, kubectl$",
     "cluster/copies/kept/index.ts": '"mockube"',
   },
+  "It acts on files, or on the temporary cluster of a path's check": {
+    "testing/check/chart.ts": '"helm", "helm", helm dependency',
+    "testing/check/findings.ts": "mockube help",
+    "testing/check/install.ts": '"helm", "kubectl"',
+    "testing/check/kustomization.ts": '"kubectl", mockube check',
+    "testing/check/rehearsal.ts": "helm test",
+  },
   "It gets its flag later": {
     "controllers/volume/default-class.ts": '"kubectl"',
     "ui/help/topics.ts": "mockube help, kubectl config, mockube help",

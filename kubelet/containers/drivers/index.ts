@@ -25,9 +25,9 @@ export function createProgram(target: DriverTarget): ContainerProgram | undefine
   if (standIn) return record.prediction?.fault === undefined ? new LocalDriver(target, standIn) : undefined;
 
   const isModule = host.containers.hasUserProgram(resolveImage(spec.image).reference);
+  const mode = readContainerMode(pod, spec) ?? (host.isOpaque?.(pod) ? "opaque" : host.containerMode);
   // Ephemeral containers are never opaque, because `kubectl debug` must work just as `kubectl exec` does.
-  const isOpaque =
-    role !== "ephemeral" && (readContainerMode(pod, spec) ?? host.containerMode) === "opaque" && !isModule;
+  const isOpaque = role !== "ephemeral" && mode === "opaque" && !isModule;
   if (isOpaque) record.prediction = predictPlaceholder(record.prediction, role === "main" && isBatchPod(pod));
   return record.prediction?.fault === undefined ? new SimulatedDriver(target, { isOpaque, isModule }) : undefined;
 }

@@ -15,6 +15,8 @@ export type LogStorage = Pick<ContainerLogs, "openWriter" | "tail" | "forget" | 
 export interface SimulationOptions {
   /** `simulated` by default. A pod's annotation overrides it. */
   readonly containerMode?: ContainerMode | undefined;
+  /** Whether a pod has the mode `opaque`, whatever `containerMode` says. */
+  readonly isOpaque?: ((pod: Pod) => boolean) | undefined;
   /** Whether a Secret's real data is missing, because mockube skipped the program that would have stored it. */
   readonly isSecretUnknown?: ((namespace: string, name: string) => boolean) | undefined;
   /** Whether a placeholder in this pod must not succeed unasked, because the pod is a test. */

@@ -1,10 +1,9 @@
 /** Runs the real Helm, whose records the other tests only imitate. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
-import { marked } from "../../docs/commands/markdown.js";
 import { hasTool } from "../../support/tools.js";
 import { canFollowAdvice, shell } from "../advice/follow.js";
 import {
@@ -59,56 +58,7 @@ async function startWithCharts(charts: Record<string, readonly object[]>) {
   return { cluster, helm };
 }
 
-const GUIDE = readFileSync(new URL("../../../docs/helm.md", import.meta.url), "utf8");
-const blockOfGuide = (info: string): string => marked(GUIDE, info) ?? expect.unreachable(`no block is marked ${info}`);
-const runIn = async (folder: string, commands: string) => shell(`cd '${folder}' && ${commands}`)(await start(), "");
-
-/** Returns the folder of the kustomizations, which have the label that the guide prunes by. */
-function writeKustomizations(versions: Record<string, readonly object[]>): string {
-  const folder = writeCharts(versions);
-  for (const [name, objects] of Object.entries(versions))
-    writeFileSync(
-      path.join(folder, name, "kustomization.yaml"),
-      `resources: [${objects.map((_, i) => `templates/${i}.yaml`)}]\n${blockOfGuide("yaml kustomization")}\n`,
-    );
-  return folder;
-}
-
-describe.runIf(canFollowAdvice)("the Kustomize script of the Helm guide", () => {
-  const previous = [claim(), app("data")];
-
-  it("passes an upgrade that keeps the claim", async () => {
-    const current = [claim(), withMetadata(app("data"), { annotations: { version: "2" } })];
-    await runIn(writeKustomizations({ previous, current }), blockOfGuide("sh kustomize"));
-  });
-
-  it.each([
-    ["with", " --prune", /claim (default\/)?data .*(was|will be) erased.*\[ErasedClaim\]/],
-    ["without", "", /the data on claim data is stranded.*\[StrandedClaim\]/],
-  ])("fails on a renamed claim %s pruning", async (_, flag, finding) => {
-    const folder = writeKustomizations({ previous, current: RENAMED });
-    await expect(runIn(folder, blockOfGuide("sh kustomize").replace(" --prune", flag))).rejects.toMatchObject({
-      code: 1,
-      stdout: expect.stringMatching(finding),
-    });
-  });
-});
-
 describe.runIf(canFollowAdvice && hasTool("helm"))("a release of the real Helm", () => {
-  it("passes the first command of the Helm guide", async () => {
-    const folder = writeCharts({ chart: [claim(), app("data")] });
-    await runIn(folder, `${blockOfGuide("sh chart")} > output`);
-    expect(readFileSync(path.join(folder, "output"), "utf8")).toContain(blockOfGuide("text"));
-  });
-
-  it("fails the script of the Helm guide if its upgrade erases a claim", async () => {
-    const folder = writeCharts({ previous: [claim(), app("data")], chart: RENAMED });
-    await expect(runIn(folder, blockOfGuide("sh upgrade"))).rejects.toMatchObject({
-      code: 1,
-      stdout: expect.stringMatching(/claim (default\/)?data .*(was|will be) erased.*\[ErasedClaim\]/),
-    });
-  });
-
   it("has the refused field in the first line of its report, before Helm's own text", async () => {
     const parallel = edited(statefulSet(), ({ spec }) => Object.assign(spec, { podManagementPolicy: "Parallel" }));
     const { cluster, helm } = await startWithCharts({ old: [statefulSet()], new: [parallel] });

@@ -1,0 +1,77 @@
+/** `mockube check PATH…`, which checks files in a temporary cluster. `testing/check` does the work. */
+import { randomUUID } from "node:crypto";
+import { existsSync } from "node:fs";
+import path from "node:path";
+import { getRelease } from "../../api/kinds/releases/index.js";
+import { toClusterOptions } from "../../cluster/options/flags/cluster-options.js";
+import type { FlagValues } from "../../cluster/options/flags/types.js";
+import { UserError } from "../../host/user-error.js";
+import { formatAnnotations, formatPathReport } from "../../testing/check/format.js";
+import { checkPaths } from "../../testing/check/index.js";
+import type { PathCheckOptions, PathReport } from "../../testing/check/types.js";
+import { green, print, printJson, printProgress, printStderr, red, warn } from "../output/print.js";
+
+export interface PathCheckRequest extends Omit<PathCheckOptions, "cluster" | "onProgress"> {
+  readonly clusterFlags: FlagValues;
+  readonly json?: boolean;
+  readonly allNotes?: boolean;
+}
+
+const NO_VERDICT = 2;
+const VERDICTS = { passed: green("passed"), failed: red("failed"), none: red("no verdict") };
+
+function validate(paths: readonly string[], { against, valuesFiles }: PathCheckRequest): void {
+  const missing = valuesFiles.find((file) => !existsSync(file));
+  if (missing !== undefined) throw new UserError(`the values file ${missing} does not exist`, NO_VERDICT);
+  if (against === "") throw new UserError("--against may not be empty: name a Git revision or a folder", NO_VERDICT);
+  if (against !== undefined && paths.includes("-"))
+    throw new UserError(
+      "standard input has no old revision: save both versions in files, or leave --against out",
+      NO_VERDICT,
+    );
+  if (against !== undefined && existsSync(against) && paths.length > 1)
+    throw new UserError(`${against} can be the old version of only one path: check each path on its own`, NO_VERDICT);
+}
+
+/** The report quotes a stranger's files, which must not be able to give commands to the runner. */
+function printOnGitHub(report: PathReport, lines: readonly string[], write: typeof print): void {
+  const token = randomUUID();
+  const toWorkspacePath = (file: string): string =>
+    path.relative(process.env.GITHUB_WORKSPACE ?? ".", file).replaceAll(path.sep, "/");
+  write(...formatAnnotations(report, toWorkspacePath));
+  if (lines.length > 0) write(`::stop-commands::${token}`, ...lines, `::${token}::`);
+}
+
+function toJson(reports: readonly PathReport[]): string {
+  const all = <T>(list: (report: PathReport) => readonly T[]) =>
+    reports.flatMap((report) => list(report).map((item) => ({ ...item, path: report.path })));
+  const json = {
+    apiVersion: "mockube.dev/v1",
+    kind: "CheckReport",
+    passed: reports.every(({ verdict }) => verdict === "passed"),
+    workloads: reports.reduce((sum, { workloads }) => sum + workloads, 0),
+    paths: reports.map(({ findings, needs, notChecked, ...summary }) => summary),
+    findings: all(({ findings }) => findings),
+    needs: all(({ needs }) => needs),
+    notChecked: all(({ notChecked }) => notChecked),
+  };
+  return JSON.stringify(json, null, 2);
+}
+
+export async function runPathCheck(paths: readonly string[], request: PathCheckRequest): Promise<void> {
+  validate(paths, request);
+  const { clusterFlags, json, allNotes } = request;
+  const cluster = await toClusterOptions(clusterFlags, warn);
+  const platform = `Kubernetes ${getRelease(cluster.kubernetesVersion).version}, environment ${cluster.environment ?? "local"}`;
+  const reports: PathReport[] = [];
+  for await (const report of checkPaths(paths, { ...request, cluster, onProgress: printProgress })) {
+    printProgress();
+    const lines = json ? [] : formatPathReport(report, VERDICTS[report.verdict], platform, allNotes);
+    if (reports.push(report) > 1 && !json) print("");
+    if (process.env.GITHUB_ACTIONS === "true") printOnGitHub(report, lines, json ? printStderr : print);
+    else print(...lines);
+  }
+  if (json) printJson(toJson(reports));
+  if (reports.some(({ verdict }) => verdict === "failed")) process.exitCode = 1;
+  else if (reports.some(({ verdict }) => verdict === "none")) process.exitCode = NO_VERDICT;
+}

@@ -1,0 +1,276 @@
+/** Rehearses upgrades with the real Helm and kubectl, and with the commands of docs/helm.md. */
+
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import type { FileFinding, PathReport } from "../../../testing/check/types.js";
+import { buildOnce } from "../../cli/mockube.js";
+import { edited } from "../../diagnosis/data/support.js";
+import {
+  claim,
+  deployment,
+  job,
+  type Manifest,
+  manifest,
+  pod,
+  script,
+  service,
+  statefulSet,
+} from "../../diagnosis/support.js";
+import { marked } from "../../docs/commands/markdown.js";
+import { hasTool } from "../../support/tools.js";
+import { CHART_FILE, chart, createProject, named, withClaim } from "./support.js";
+
+const GUIDE = readFileSync(new URL("../../../docs/helm.md", import.meta.url), "utf8");
+const blockOfGuide = (info: string): string => marked(GUIDE, info) ?? expect.unreachable(`no block is marked ${info}`);
+const argumentsOfGuide = (info: string): string => blockOfGuide(info).replace("mockube check ", "").trim();
+
+const headless = service({}, { clusterIP: "None" });
+const parallel = edited(statefulSet(), ({ spec }) => Object.assign(spec, { podManagementPolicy: "Parallel" }));
+const hook = (object: Manifest, events: string) =>
+  named(object, object.metadata.name, { annotations: { "helm.sh/hook": events } });
+const dependency = {
+  ...CHART_FILE,
+  dependencies: [{ name: "db", version: "1.0.0", repository: "https://charts.example.com" }],
+};
+
+describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a chart", () => {
+  it("prints what the guide shows for a chart that works", async () => {
+    const { code, stdout } = await createProject(chart([deployment(), service()])).check(argumentsOfGuide("sh chart"));
+    expect(stdout).toBe(`${blockOfGuide("text passed")}\n`);
+    expect(code).toBe(0);
+  });
+
+  it("fails if the upgrade erases a claim, unless that is intended", async () => {
+    const project = createProject(chart(withClaim("data"))).commitAndChange(chart(withClaim("files")));
+    project.git("update-ref", "refs/remotes/origin/main", "HEAD");
+    const { code, stdout } = await project.check(argumentsOfGuide("sh upgrade"));
+    expect(stdout).toMatch(/^error: chart\/templates\/all.yaml: .*claim data .*erased.*\[ErasedClaim\]/m);
+    expect(stdout).not.toContain("kubeconfig");
+    expect(code).toBe(1);
+
+    const [files, app] = withClaim("files");
+    project.write(
+      chart([files, named(app, "shop", { annotations: { "mockube.dev/ignore-warnings": "ErasedClaim" } })]),
+    );
+    expect(await project.check("chart --against HEAD")).toMatchObject({ code: 0 });
+  });
+
+  it("finds a version in a claim template without an old revision", async () => {
+    const labels = { "helm.sh/chart": "shop-{{ .Chart.Version }}" };
+    const set = edited(statefulSet(), ({ spec }) => Object.assign(spec.volumeClaimTemplates[0].metadata, { labels }));
+    const { code, stdout } = await createProject(chart([headless, set])).check("chart");
+    expect(stdout).toMatch(/^error: chart\/templates\/all.yaml: statefulset\/shop: .*\[RefusedUpdate\]/m);
+    expect(stdout).toContain("helm.sh/chart");
+    expect(stdout).toContain("upgraded it to itself as 1.0.1");
+    expect(code).toBe(1);
+  });
+
+  it("finds a password that each upgrade regenerates", async () => {
+    const env = [{ name: "POSTGRES_PASSWORD", valueFrom: { secretKeyRef: { name: "db", key: "password" } } }];
+    const { code, stdout } = await createProject(
+      chart([
+        headless,
+        manifest("v1", "Secret", "db", { stringData: { password: "p{{ randAlphaNum 12 }}" } }),
+        statefulSet({
+          image: "postgres:17",
+          env,
+          volumeMounts: [{ name: "data", mountPath: "/var/lib/postgresql/data" }],
+        }),
+      ]),
+    ).check("chart");
+    expect(stdout).toMatch(/^error: .*\[StaleSecret\]/m);
+    expect(code).toBe(1);
+  });
+
+  it("accepts a replacement once for each value of its annotation", async () => {
+    const acknowledged = (object: Manifest) =>
+      named(object, "shop", { annotations: { "mockube.dev/replace": "parallel" } });
+    const project = createProject(chart([headless, statefulSet()])).commitAndChange(chart([headless, parallel]));
+    expect((await project.check("chart --against HEAD")).stdout).toMatch(
+      /^error: .*podManagementPolicy.*\[RefusedUpdate\]/m,
+    );
+    project.write(chart([headless, acknowledged(parallel)]));
+    expect(await project.check("chart --against HEAD")).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("replaced statefulset/shop"),
+    });
+    project.commitAndChange(chart([headless, acknowledged(statefulSet())]));
+    expect((await project.check("chart --against HEAD")).code).toBe(1);
+  });
+
+  it("makes a warning of an error that the old revision had too", async () => {
+    const broken = [deployment({ ports: [{ name: "web", containerPort: 80 }] }), service({ targetPort: "http" })];
+    const project = createProject(chart(broken)).commitAndChange({
+      "chart/templates/new.yaml": manifest("v1", "ConfigMap", "new"),
+    });
+    const { code, stdout } = await project.check("chart --against HEAD");
+    expect(stdout).toMatch(/^warning: .*\[UnknownTargetPort\]\n( {2}.*\n)* {2}HEAD has this error too/m);
+    expect(code).toBe(0);
+    expect((await project.check("chart")).code).toBe(1);
+  });
+
+  it("reads the old values from the old revision, and lets --set win", async () => {
+    const project = createProject({ ...chart(withClaim("x{{ .Values.claim }}")), "prod.yaml": { claim: "a" } });
+    project.commitAndChange({ "prod.yaml": { claim: "b" } });
+    expect((await project.check("chart --against HEAD -f prod.yaml")).stdout).toMatch(/claim xa .*\[ErasedClaim\]/);
+    expect(await project.check("chart --against HEAD -f prod.yaml --set claim=c")).toMatchObject({ code: 0 });
+  });
+
+  it("lends the dependencies to the old revision only if they are the same", async () => {
+    const project = createProject({
+      ...chart(deployment()),
+      "chart/Chart.yaml": dependency,
+      "chart/Chart.lock": "digest: a\n",
+    });
+    project.commitAndChange({});
+    expect(await project.check("chart")).toMatchObject({
+      code: 2,
+      stdout: expect.stringContaining("helm dependency build chart"),
+    });
+    project.write({
+      "chart/charts/db/Chart.yaml": { ...CHART_FILE, name: "db" },
+      "chart/charts/db/templates/config.yaml": manifest("v1", "ConfigMap", "db"),
+    });
+    expect(await project.check("chart --against HEAD")).toMatchObject({ code: 0 });
+    project.write({ "chart/Chart.lock": "digest: b\n" });
+    expect(await project.check("chart --against HEAD")).toMatchObject({
+      code: 2,
+      stdout: expect.stringContaining("HEAD does not install"),
+    });
+  });
+
+  it("waits for hooks on the cluster's clock, and tells failed tests from those that cannot run", async () => {
+    const migration = hook(job("migrate", script("sleep 120")), "pre-install,pre-upgrade");
+    const test = (name: string, container: object) => hook(pod(name, container, { restartPolicy: "Never" }), "test");
+    const project = createProject(chart([deployment(), migration, test("own-image", {})]));
+    const passed = await project.check("chart");
+    expect(passed.stdout).toMatch(/not checked:\n(.*\n)* {2}pod\/own-image: /);
+    expect(passed.code, passed.stdout).toBe(0);
+
+    project.write(chart([deployment(), test("smoke", script("exit 3"))]));
+    const failed = await project.check("chart");
+    expect(failed.stdout.match(/^error: chart\/templates\/all.yaml: pod\/smoke/gm), failed.stdout).toHaveLength(1);
+    expect(failed.stdout).toContain("exited with code 3");
+    expect(failed.code).toBe(1);
+  });
+
+  it("lets Helm skip an invalid schema and outdated CRDs", async () => {
+    const crd = manifest("apiextensions.k8s.io/v1beta1", "CustomResourceDefinition", "shops.example.com");
+    const project = createProject({
+      ...chart(deployment()),
+      "chart/values.schema.json": '{"examples": {}}',
+      "chart/crds/shop.yaml": crd,
+    });
+    expect((await project.check("chart")).stdout).toMatch(/^error: chart\/values.schema.json: /);
+    expect(await project.check("chart --skip-schema-validation --skip-crds")).toMatchObject({ code: 0 });
+  });
+
+  it("fails for a hook that never ends", async () => {
+    const stuck = hook(job("migrate", script("sleep infinity")), "pre-install");
+    const { code, stdout } = await createProject(chart([deployment(), stuck])).check("chart --timeout 30s");
+    expect(stdout).toMatch(/^error: chart\/templates\/all.yaml: job\/migrate/m);
+    expect(code).toBe(1);
+  });
+
+  it.each([
+    [
+      "a required value",
+      chart('{{ required "a host is needed" .Values.host }}'),
+      2,
+      /a host is needed\n {2}Pass the values with -f or --set/,
+    ],
+    ["no objects", chart("{{ if .Values.enabled }}{{ end }}"), 2, /nothing to check/],
+    ["a broken template", chart("a: 1\n{{ end }}"), 1, /^error: chart\/templates\/all.yaml: helm: .*unexpected/],
+  ])("does not pass with %s", async (_, files, code, message) => {
+    expect(await createProject(files).check("chart")).toMatchObject({ code, stdout: expect.stringMatching(message) });
+  });
+});
+
+describe.runIf(hasTool("kubectl"))("the check of kustomizations and manifests", () => {
+  const overlays = (objects: readonly object[]) => ({
+    "deploy/base/app.yaml": objects,
+    "deploy/base/kustomization.yaml": { resources: ["app.yaml"] },
+    "deploy/production/kustomization.yaml": { resources: ["../base"], namespace: "production" },
+    "deploy/staging/kustomization.yaml": { resources: ["../base"], namePrefix: "staging-" },
+  });
+
+  it("gives each overlay a cluster, and names the base's file", async () => {
+    const project = createProject(overlays(withClaim("data"))).commitAndChange(overlays(withClaim("files")));
+    const { code, stdout } = await project.check("deploy --against HEAD --json");
+    const { paths, findings }: { paths: PathReport[]; findings: FileFinding[] } = JSON.parse(stdout);
+    expect(paths.map(({ path }) => path)).toEqual(["deploy/production", "deploy/staging"]);
+    expect(findings.filter(({ severity }) => severity === "error")).toMatchObject(
+      paths.map(({ path }) => ({ code: "ErasedClaim", file: "deploy/base/app.yaml", path })),
+    );
+    expect(code).toBe(1);
+  });
+
+  it("is a step of the GitHub action, with its exit code", () => {
+    const { steps } = parse(readFileSync(new URL("../../../action.yml", import.meta.url), "utf8")).runs;
+    const { folder } = createProject({ "my app/app.yaml": deployment() });
+    const env = { ...process.env, PATH: `${buildOnce()}:${process.env.PATH}` };
+    const exitCodeFor = (ARGS: string) =>
+      spawnSync("bash", ["-eo", "pipefail", "-c", steps.at(-1).run], { cwd: folder, env: { ...env, ARGS } }).status;
+    expect(["'my app' -n shop", "my*"].map(exitCodeFor)).toEqual([0, 2]);
+  });
+
+  it("takes a folder as the old version", async () => {
+    const project = createProject({ "old/app.yaml": [headless, statefulSet()], "new/app.yaml": [headless, parallel] });
+    const { code, stdout } = await project.check("new --against old");
+    expect(stdout.match(/^error: .*/gm)).toEqual([
+      expect.stringMatching(/new\/app.yaml: .*podManagementPolicy.*RefusedUpdate/),
+    ]);
+    expect(code).toBe(1);
+  });
+
+  it("only installs a path that is new", async () => {
+    const project = createProject({ "README.md": "" }).commitAndChange({ "k8s/app.yaml": deployment() });
+    expect(await project.check("k8s --against HEAD")).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("k8s: new since HEAD, installed\n"),
+    });
+  });
+
+  it("reads standard input, and files as Windows saves them", async () => {
+    const text = `\ufeff${JSON.stringify(deployment(), null, 1)}\n---\n${JSON.stringify(service())}\n`.replaceAll(
+      "\n",
+      "\r\n",
+    );
+    const project = createProject({ "app.yaml": Buffer.from(text, "utf16le") });
+    expect((await project.check("-", { input: text })).stdout).toContain("passed: -: 2 objects");
+    expect((await project.check("app.yaml")).stdout).toContain("passed: app.yaml: 2 objects");
+  });
+
+  it("annotates a finding's line on GitHub, and keeps the input from giving commands", async () => {
+    const project = createProject({ "a,b.yaml": [service(), named(claim(), "x\n::warning::y")] });
+    const { code, stdout } = await project.check("a,b.yaml", {
+      env: { GITHUB_ACTIONS: "true", GITHUB_WORKSPACE: project.folder },
+    });
+    const [outside] = stdout.split(/^::stop-commands::.*/m);
+    expect(outside).toMatch(/^::error file=a%2Cb.yaml,line=1\d,title=InvalidManifest::/m);
+    expect(outside).not.toMatch(/^::warning::y/m);
+    expect(code).toBe(1);
+  });
+
+  it.each([
+    ["-", /nothing to check/],
+    ["docs", /nothing to check/],
+    ["missing", /no such file or folder/],
+    ["k8s --against origin/main", /origin\/main is neither a folder nor a revision/],
+    ["k8s --against HEAD", /HEAD does not install: k8s\/app.yaml/],
+    ["k8s -f missing.yaml", /missing.yaml does not exist/],
+    ["k8s --name work", /--name cannot be used with a path/],
+    ["k8s --state .", /--state cannot be used with a path/],
+    ["k8s --kubeconfig config", /--kubeconfig cannot be used with a path/],
+    ["--against HEAD", /--against needs a path/],
+  ])("gives no verdict for %s", async (args, message) => {
+    const project = createProject({ "k8s/app.yaml": deployment({}, {}, -1), "docs/site.yaml": { title: "Shop" } });
+    const { code, stdout, stderr } = await project
+      .commitAndChange({ "k8s/app.yaml": deployment() })
+      .check(args, { input: "" });
+    expect(stdout + stderr).toMatch(message);
+    expect(code).toBe(2);
+  });
+});

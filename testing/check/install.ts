@@ -1,0 +1,204 @@
+/** Installs a revision with Helm or kubectl, and drives the cluster's clock while Helm waits for a hook. */
+import { mkdtemp, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { groupOf } from "../../api/kinds/kind.js";
+import { stringifyLossless } from "../../api/machinery/exact.js";
+import { JOBS, PODS } from "../../client/api.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { withoutDumps } from "../../client/helpers/error-text.js";
+import type { Cluster } from "../../cluster/cluster.js";
+import { isNamespaceOrCrd } from "../../cluster/manifests/dependencies.js";
+import { sortByInstallOrder } from "../../cluster/manifests/order.js";
+import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
+import { helmHooksOf } from "../../diagnosis/objects/workloads.js";
+import { createFinding, findMentioned } from "./findings.js";
+import { indexOf, nameOf } from "./needs.js";
+import { runProgram } from "./programs.js";
+import type { StandIns } from "./stand-ins.js";
+import type { DefinedObject, FileFinding, RenderedChart, RenderedRevision } from "./types.js";
+
+export interface Installer {
+  readonly cluster: Cluster;
+  readonly standIns: StandIns;
+  readonly scratch: string;
+  readonly timeoutMs: number;
+  /** The unit's path, for an error that names no object. */
+  readonly file: string;
+}
+
+export const REPLACE_ANNOTATION = "mockube.dev/replace";
+/** How long controllers and hooks get to create an object, before it gets a stand-in. */
+export const CREATION_MS = 5000;
+/** A finished Job outlasts one step whatever its TTL, so that Helm sees it succeed. */
+const HOOK_STEP_MS = SHORTEST_STOP_MS - 50;
+const POLL_MS = 10;
+
+function isHookPending({ informers }: Cluster): boolean {
+  const hooks = [...informers.informer(JOBS).list(), ...informers.informer(PODS).list()].filter(
+    (object) => helmHooksOf(object).length > 0 && !object.metadata.ownerReferences,
+  );
+  return hooks.some(({ metadata, status }) => {
+    const isOver =
+      /Succeeded|Failed/.test(status?.phase ?? "") ||
+      status?.conditions?.some(({ type }: { type: string }) => /^(Complete|Failed)$/.test(type));
+    return metadata.deletionTimestamp || !isOver;
+  });
+}
+
+/** Returns Helm's error, if any. The clock moves only for hooks, so the speed of this machine decides nothing. */
+export async function runHelm(
+  { cluster, standIns, scratch, timeoutMs }: Installer,
+  args: readonly string[],
+): Promise<string | undefined> {
+  const giveUp = new AbortController();
+  let hasEnded = false;
+  const helm = runProgram(scratch, ["helm", ...args], { kubeconfig: cluster.kubeconfigFile, signal: giveUp.signal });
+  const ended = Promise.allSettled([helm]).then(() => {
+    hasEnded = true;
+  });
+  for (let waitedMs = 0; !hasEnded;) {
+    await cluster.settle();
+    if (!isHookPending(cluster) || giveUp.signal.aborted) {
+      await Promise.race([ended, sleep(POLL_MS)]);
+      continue;
+    }
+    await cluster.time.advance(HOOK_STEP_MS);
+    waitedMs += HOOK_STEP_MS;
+    if (waitedMs === CREATION_MS) await standIns.complete(cluster);
+    if (waitedMs > Math.max(timeoutMs, 2 * CREATION_MS)) giveUp.abort();
+  }
+  const { isSuccess, error } = await helm;
+  if (giveUp.signal.aborted) return "a hook did not finish in time";
+  return isSuccess ? undefined : withoutDumps(error).replace(/^Error: /, "");
+}
+
+async function installChart(
+  installer: Installer,
+  revision: RenderedRevision,
+  { release, folder, flags }: RenderedChart,
+) {
+  const error = await runHelm(installer, ["upgrade", "--install", ...flags, "--", release, folder]);
+  if (error === undefined) return [];
+  const item = findMentioned(error, revision.objects);
+  const object = item ? nameOf(item, revision) : { kind: "", name: "" };
+  return [createFinding("HelmReleaseFailed", object, `helm: ${error}`, item ?? installer)];
+}
+
+/** kubectl begins each error on a new line, and repeats the whole patch and the file's name in it. */
+function explainRefusals(
+  error: string,
+  items: readonly DefinedObject[],
+  revision: RenderedRevision,
+  file: string,
+): FileFinding[] {
+  return error.split(/\n(?=Error|error|The |resource mapping|unable to|\[)/).map((text) => {
+    const item = items[Number(/object-(\d+)\.json/.exec(text)?.[1])] ?? findMentioned(text, items);
+    const message = text
+      .replace(/error when applying patch:.*?\nfor: /s, "")
+      .replace(
+        /^(Error from server( \(\w+\))?|error): |( from |error (when \w+|validating) )?"[^"]*object-\d+\.json":? ?/g,
+        "",
+      );
+    return createFinding(
+      "InvalidManifest",
+      item ? nameOf(item, revision) : { kind: "", name: "" },
+      withoutDumps(message),
+      item ?? { file },
+    );
+  });
+}
+
+async function applyManifests(
+  { cluster, standIns, scratch, file }: Installer,
+  revision: RenderedRevision,
+): Promise<FileFinding[]> {
+  const { namespace } = revision;
+  const refusals: FileFinding[] = [];
+  const applyDirectly = async (item: DefinedObject): Promise<unknown> =>
+    cluster
+      .apply(item.object, { namespace })
+      .catch(({ message }: Error) =>
+        refusals.push(createFinding("InvalidManifest", nameOf(item, revision), message, item)),
+      );
+  // kubectl would not wait for these, and a large CRD does not fit into its annotation.
+  for (const item of revision.objects) if (isNamespaceOrCrd(item.object)) await applyDirectly(item);
+  await standIns.prepare(cluster, revision);
+
+  const others = sortByInstallOrder(revision.objects.filter(({ object }) => !isNamespaceOrCrd(object)));
+  const named = others.filter(({ object }) => object.metadata.name);
+  if (named.length > 0) {
+    const folder = await mkdtemp(path.join(scratch, "apply-"));
+    for (const [i, item] of named.entries()) {
+      const object = {
+        ...item.object,
+        metadata: { ...item.object.metadata, namespace: nameOf(item, revision).namespace },
+      };
+      await writeFile(path.join(folder, `object-${String(i).padStart(6, "0")}.json`), stringifyLossless(object));
+    }
+    const { isSuccess, error } = await runProgram(scratch, ["kubectl", "apply", "--filename", folder], {
+      kubeconfig: cluster.kubeconfigFile,
+    });
+    if (!isSuccess) refusals.push(...explainRefusals(error, named, revision, file));
+  }
+  for (const item of others) if (!item.object.metadata.name) await applyDirectly(item);
+  return refusals;
+}
+
+/** Whether the user, or the tool that deploys the object, deletes the old one first. */
+function isReplaced({ object }: DefinedObject, old: DefinedObject): boolean {
+  const annotations = object.metadata.annotations ?? {};
+  const acknowledgement = annotations[REPLACE_ANNOTATION];
+  if (acknowledgement !== undefined && acknowledgement !== old.object.metadata.annotations?.[REPLACE_ANNOTATION])
+    return true;
+  const isHook = ["helm.sh/hook", "argocd.argoproj.io/hook", "kustomize.toolkit.fluxcd.io/force"].some(
+    (key) => key in annotations,
+  );
+  return /^(Job|Pod)$/.test(object.kind) && (isHook || Reflect.has(object.spec ?? {}, "ttlSecondsAfterFinished"));
+}
+
+export function listReplaced(revision: RenderedRevision, old: RenderedRevision): DefinedObject[] {
+  const current = indexOf(revision);
+  return [...indexOf(old)].flatMap(([key, item]) => {
+    const successor = current.get(key);
+    // Helm replaces its hooks itself.
+    return successor && !(revision.chart && helmHooksOf(successor.object).length > 0) && isReplaced(successor, item)
+      ? item
+      : [];
+  });
+}
+
+async function deleteAll(cluster: Cluster, items: readonly DefinedObject[], revision: RenderedRevision): Promise<void> {
+  for (const item of items) {
+    const { kind, namespace, name }: NamedObject = nameOf(item, revision);
+    const type = [kind.toLowerCase(), groupOf(item.object.apiVersion)].filter(Boolean).join(".");
+    // A hook may be gone, and so may the kind of a custom object.
+    await cluster.delete(`${type}/${name}`, { namespace }).catch(() => {});
+  }
+  if (items.length > 0) await cluster.time.settle(60_000);
+}
+
+/** Installs or upgrades, and returns what was refused. Like Helm, an upgrade deletes what the revision has removed. */
+export async function install(
+  installer: Installer,
+  revision: RenderedRevision,
+  old?: RenderedRevision,
+): Promise<FileFinding[]> {
+  const { cluster, standIns } = installer;
+  if (old) await deleteAll(cluster, listReplaced(revision, old), old);
+
+  if (revision.chart) await standIns.prepare(cluster, revision);
+  const refusals = await (revision.chart
+    ? installChart(installer, revision, revision.chart)
+    : applyManifests(installer, revision));
+  if (old && !revision.chart && refusals.length === 0) {
+    const current = indexOf(revision);
+    const removed = [...indexOf(old)].flatMap(([key, item]) =>
+      current.has(key) || isNamespaceOrCrd(item.object) ? [] : item,
+    );
+    await deleteAll(cluster, removed, old);
+  }
+  await cluster.time.advance(CREATION_MS);
+  await standIns.complete(cluster);
+  return refusals;
+}

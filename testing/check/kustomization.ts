@@ -1,0 +1,121 @@
+/** Renders a kustomization in a copy, which has only the files that it names. */
+import { writeFile } from "node:fs/promises";
+import path from "node:path";
+import { decodeText } from "../../api/kinds/text.js";
+import { isRecord } from "../../api/machinery/exact.js";
+import { splitDocuments } from "../../cluster/manifests/documents.js";
+import { objectsIn, parseYaml } from "./manifests.js";
+import { runProgram } from "./programs.js";
+import { type RevisionTree, shown } from "./trees.js";
+import { type DefinedObject, NoVerdictError, RenderError, type RenderNotes } from "./types.js";
+
+export const KUSTOMIZATION_FILES = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
+const PLUGIN_FIELDS = /^(generators|transformers|validators)$/;
+const PATH_FIELDS =
+  /^(resources|bases|components|crds|configurations|patches|patchesStrategicMerge|paths?|files|envs?|generators|transformers|validators|\w+FilePath)$/;
+/** kustomize downloads a file with such a name, or clones a repository. */
+const REMOTE = /^(\w+:\/\/|git::|[\w.-]+@[\w.-]+:|github\.com[/:])/i;
+const ORIGIN = "config.kubernetes.io/origin";
+
+interface KustomizationFile {
+  readonly file: string;
+  readonly content: Record<string, unknown>;
+}
+
+async function readDocuments(tree: RevisionTree, file: string): Promise<unknown[]> {
+  const [content] = await tree.read([file]);
+  // kustomize itself reports a syntax error.
+  return Promise.all(splitDocuments(decodeText(content)).map(({ text }) => parseYaml(text).catch(() => undefined)));
+}
+
+export async function readKustomization(tree: RevisionTree, folder: string): Promise<KustomizationFile | undefined> {
+  for (const name of KUSTOMIZATION_FILES) {
+    const file = path.join(folder, name);
+    if ((await tree.typeOf(file)) !== "file") continue;
+    const [content] = await readDocuments(tree, file);
+    return { file, content: isRecord(content) ? content : {} };
+  }
+  return undefined;
+}
+
+/** Lists the paths in a kustomization or in a transformer's settings, each with its field. */
+export function listPaths(value: unknown, field = ""): [field: string, name: string][] {
+  if (Array.isArray(value)) return value.flatMap((item) => listPaths(item, field));
+  if (isRecord(value)) return Object.entries(value).flatMap(([key, item]) => listPaths(item, key));
+  if (typeof value !== "string" || !PATH_FIELDS.test(field) || value.includes("\n")) return [];
+  // A generator's file can have a key before it.
+  return [[field, field === "files" ? value.replace(/^[^=]*=/, "") : value]];
+}
+
+const RENDER_YOURSELF = "Render it yourself, and pipe the result into mockube check -";
+
+export async function renderKustomization(
+  tree: RevisionTree,
+  root: string,
+  { scratch, target, notes }: { readonly scratch: string; readonly target: string; readonly notes: RenderNotes },
+): Promise<DefinedObject[]> {
+  const { root: drive } = path.parse(root);
+  const copyOf = (file: string): string => path.join(target, path.relative(drive, file));
+  const visited = new Set<string>();
+
+  /** Returns false for a generator that cannot be run. */
+  async function copyEntry(folder: string, [field, name]: [string, string]): Promise<boolean> {
+    if (REMOTE.test(name)) throw new NoVerdictError(`${name} would have to be downloaded. ${RENDER_YOURSELF}`);
+    const file = path.resolve(folder, name);
+    if (!(await tree.contains(file))) return true;
+    if ((await tree.typeOf(file)) === "folder") return copyKustomization(file).then(() => true);
+    await tree.copy(file, copyOf(file));
+    const settings = PLUGIN_FIELDS.test(field) ? await readDocuments(tree, file) : [];
+    if (settings.some((document) => isRecord(document) && document.kind === "ksops")) {
+      notes.notChecked.push({ what: "the Secrets that ksops decrypts", file: shown(file) });
+      return false;
+    }
+    for (const [inner, other] of listPaths(settings))
+      if (!PLUGIN_FIELDS.test(inner)) await copyEntry(folder, [inner, other]);
+    return true;
+  }
+
+  async function copyKustomization(folder: string): Promise<void> {
+    const found = !visited.has(folder) && (await readKustomization(tree, folder));
+    visited.add(folder);
+    if (!found) return;
+    const { file, content } = found;
+    if (content.helmCharts || content.helmChartInflationGenerator)
+      throw new NoVerdictError(`${shown(file)} needs kustomize's --enable-helm. ${RENDER_YOURSELF}`);
+    await tree.copy(file, copyOf(file));
+    const leftOut: string[] = [];
+    for (const entry of listPaths(content)) if (!(await copyEntry(folder, entry))) leftOut.push(entry[1]);
+    if (Object.keys(content).length === 0 || (folder !== root && leftOut.length === 0)) return;
+    const generators = [content.generators ?? []].flat().filter((name) => !leftOut.includes(name as string));
+    const buildMetadata = [...new Set([content.buildMetadata ?? [], "originAnnotations"].flat())];
+    await writeFile(
+      copyOf(file),
+      JSON.stringify({ ...content, generators, ...(folder === root && { buildMetadata }) }),
+    );
+  }
+
+  await copyKustomization(root);
+  const own = await readKustomization(tree, root);
+  const { isSuccess, output, error } = await runProgram(scratch, ["kubectl", "kustomize", copyOf(root)]);
+  if (!isSuccess) {
+    const message = error
+      .replace(/^error: /i, "")
+      .replaceAll(copyOf(process.cwd()) + path.sep, "")
+      .replaceAll(target, "");
+    // Files with secrets are usually ignored by Git.
+    const needsMore = /plugin|security; file|\.env\b|(env source files|file sources):/.test(message);
+    if (needsMore) throw new NoVerdictError(`kustomize: ${message}. ${RENDER_YOURSELF}`);
+    throw new RenderError(`kustomize: ${message}`, shown(own?.file ?? root));
+  }
+
+  const objects: DefinedObject[] = [];
+  for (const { text } of splitDocuments(output.toString())) {
+    for (const object of objectsIn(await parseYaml(text))) {
+      const { [ORIGIN]: origin = "", ...annotations } = object.metadata.annotations ?? {};
+      const [, name] = /^(?:path|configuredIn): (.*)/m.exec(origin) ?? [];
+      const file = shown(name ? path.resolve(root, name) : (own?.file ?? root));
+      objects.push({ object: { ...object, metadata: { ...object.metadata, annotations } }, file });
+    }
+  }
+  return objects;
+}

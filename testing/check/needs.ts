@@ -1,0 +1,135 @@
+/**
+ * The rule of a path's check: what the path defines is judged, and what it only names is a need. A need is an error only
+ * if the input contradicts it. Everything here is pure.
+ */
+import { groupOf } from "../../api/kinds/kind.js";
+import { KINDS } from "../../api/kinds/registry.js";
+import type { PersistentVolumeClaimSpec } from "../../api/kinds/schema/api/core.v1.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { isCrd } from "../../cluster/manifests/order.js";
+import { keyOfObject } from "../../diagnosis/findings/finding.js";
+import { isVariantOf } from "../../diagnosis/objects/similar-names.js";
+import { subjectOf } from "../../diagnosis/objects/workloads.js";
+import { podReferences, referencesOf, usedKeys } from "../../diagnosis/references/table.js";
+import type { ClusterNeed, DefinedObject, RenderedRevision } from "./types.js";
+
+export interface NamedNeed extends ClusterNeed {
+  readonly user: NamedObject;
+  /** Set if a pod starts without it. */
+  readonly isOptional?: boolean | undefined;
+}
+
+const BUILT_IN_GROUPS = new Set(["extensions", ...KINDS.map(({ group }) => group)]);
+const CLUSTER_SCOPED = new Set(["ClusterIssuer", ...KINDS.flatMap(({ kind, namespaced }) => (namespaced ? [] : kind))]);
+const IN_EVERY_CLUSTER = /^Namespace\/\/(default|kube-(system|public|node-lease))$|^PriorityClass\/\/system-/;
+
+/** A group without a dot cannot belong to a CRD, so it is a misspelt built-in group. */
+export const isCustom = ({ object }: DefinedObject): boolean =>
+  groupOf(object.apiVersion).includes(".") && !BUILT_IN_GROUPS.has(groupOf(object.apiVersion));
+
+export const typeOf = ({ object }: DefinedObject): string => `${object.kind}.${groupOf(object.apiVersion)}`;
+
+const inScope = (kind: string, name: string, namespace: string): NamedObject =>
+  CLUSTER_SCOPED.has(kind) ? { kind, name } : { kind, namespace, name };
+
+export const nameOf = ({ object: { kind, metadata } }: DefinedObject, revision: RenderedRevision): NamedObject =>
+  inScope(kind, String(metadata.name ?? metadata.generateName ?? ""), String(metadata.namespace || revision.namespace));
+
+export const indexOf = (revision: RenderedRevision): Map<string, DefinedObject> =>
+  new Map(revision.objects.map((item) => [keyOfObject(nameOf(item, revision)), item]));
+
+/** The types of the custom objects that the revision brings no CRD for. */
+export function listForeignObjects(objects: readonly DefinedObject[]): DefinedObject[] {
+  const defined = objects.flatMap(({ object }) =>
+    isCrd(object) ? `${object.spec?.names?.kind}.${object.spec?.group}` : [],
+  );
+  return objects.filter((item) => isCustom(item) && !defined.includes(typeOf(item)));
+}
+
+function claimsOf({ object }: DefinedObject): PersistentVolumeClaimSpec[] {
+  const claims =
+    object.kind === "PersistentVolumeClaim" ? [object] : Reflect.get(object.spec ?? {}, "volumeClaimTemplates");
+  return (claims ?? []).map(({ spec }: { spec?: PersistentVolumeClaimSpec }) => spec ?? {});
+}
+
+function namesIn(item: DefinedObject, revision: RenderedRevision): NamedNeed[] {
+  const user = nameOf(item, revision);
+  const { namespace = revision.namespace } = user;
+  const subject = subjectOf(user.kind, item.object);
+  const need = (kind: string, name: unknown, rest?: Partial<NamedNeed>): NamedNeed[] =>
+    typeof name === "string" && name ? [{ ...inScope(kind, name, namespace), file: item.file, user, ...rest }] : [];
+  if (isCustom(item)) {
+    const issuer = user.kind === "Certificate" ? Reflect.get(item.object.spec ?? {}, "issuerRef") : undefined;
+    return [...need("Namespace", namespace), ...need(issuer?.kind ?? "Issuer", issuer?.name)];
+  }
+  const ofIngress = user.kind === "Ingress" ? referencesOf(subject) : [];
+  return [
+    ...need("Namespace", user.namespace),
+    ...podReferences(subject).flatMap((target) =>
+      need(target.kind, target.name, { keys: usedKeys(subject, target), isOptional: target.isOptional }),
+    ),
+    ...ofIngress.flatMap((target) => ("name" in target ? need(target.kind, target.name) : [])),
+    ...claimsOf(item).flatMap((claim) => [
+      ...need("StorageClass", claim.storageClassName),
+      ...need("PersistentVolume", claim.volumeName),
+    ]),
+  ];
+}
+
+/** The API server reports an object that is malformed. */
+export const listNamed = (revision: RenderedRevision): NamedNeed[] =>
+  revision.objects.flatMap((item) => unlessThrows(() => namesIn(item, revision)) ?? []);
+
+const mentions = ({ object }: DefinedObject, name: string): boolean =>
+  JSON.stringify(object.spec ?? {}).includes(JSON.stringify(name));
+
+/** An operator usually names a Secret after its own object, or as that object says. */
+function findCreator(need: ClusterNeed, revision: RenderedRevision): string | undefined {
+  if (!/^(Secret|ConfigMap|Service)$/.test(need.kind)) return undefined;
+  const creator = revision.objects.filter(isCustom).find((item) => {
+    const { namespace, name } = nameOf(item, revision);
+    const isForSecrets = /Secret$|^(Certificate|OnePasswordItem)$/.test(item.object.kind);
+    return isForSecrets && namespace === need.namespace && (name === need.name || mentions(item, need.name));
+  });
+  return creator && `${creator.object.kind} ${creator.object.metadata.name}`;
+}
+
+/** Returns each object that the revision needs and does not define, with all keys that its users read. */
+export function listNeeds(revision: RenderedRevision): NamedNeed[] {
+  const defined = indexOf(revision);
+  // Claims and hand-made volumes can share a class that exists only as a name.
+  const classesOfVolumes = revision.objects.flatMap(({ object }) =>
+    object.kind === "PersistentVolume" ? `StorageClass//${Reflect.get(object.spec ?? {}, "storageClassName")}` : [],
+  );
+  const required = listNamed(revision).filter(({ isOptional }) => !isOptional);
+  return [...Map.groupBy(required, keyOfObject)].flatMap(([key, uses]) => {
+    if (defined.has(key) || IN_EVERY_CLUSTER.test(key) || classesOfVolumes.includes(key)) return [];
+    const keys = [...new Set(uses.flatMap((use) => use.keys ?? []))];
+    return { ...uses[0], keys, createdBy: findCreator(uses[0], revision) };
+  });
+}
+
+/** Returns a function that says how the input contradicts a need, if it does. */
+export function createContradictionFinder(revision: RenderedRevision, old: RenderedRevision | undefined) {
+  const used = new Set(listNamed(revision).map(keyOfObject));
+  const custom = revision.objects.filter(isCustom);
+  const formerlyDefined = old ? indexOf(old) : undefined;
+  const unused = revision.objects
+    .map((item) => ({ ...nameOf(item, revision), file: item.file }))
+    .filter((defined) => !used.has(keyOfObject(defined)) && defined.kind !== "Namespace");
+
+  return (need: NamedNeed): string | undefined => {
+    if (need.createdBy) return undefined;
+    if (formerlyDefined?.has(keyOfObject(need))) return "this change has removed its definition";
+    const meant = unused.find(
+      ({ kind, namespace, name }) =>
+        kind === need.kind &&
+        (namespace === need.namespace ? isVariantOf(need.name, name) : name === need.name) &&
+        !custom.some((item) => mentions(item, name)),
+    );
+    if (!meant) return undefined;
+    const place = meant.namespace === need.namespace ? "" : ` in namespace ${meant.namespace}`;
+    return `${meant.file} defines ${meant.name}${place}, which nothing uses`;
+  };
+}

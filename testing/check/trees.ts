@@ -1,0 +1,149 @@
+/**
+ * Reads the files of a revision: those of the working tree, of an older copy, or of a Git commit. All three use the
+ * absolute paths of the working tree.
+ */
+import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { mkdir, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import { runProgram } from "./programs.js";
+import { NoVerdictError } from "./types.js";
+
+type EntryType = "file" | "folder" | "link";
+
+interface TreeReader {
+  typeOf(file: string): EntryType | undefined;
+  namesIn(folder: string): string[];
+  /** The content of a link is its target. */
+  read(files: readonly string[]): Promise<Buffer[]>;
+}
+
+/** Linux has the same limit. */
+const MAX_LINKS = 40;
+const MAX_FILES = 50_000;
+
+export const isBelow = (file: string, folder: string): boolean =>
+  !/^\.\.(?:[/\\]|$)/.test(path.relative(folder, file)) && path.parse(file).root === path.parse(folder).root;
+
+/** The path as reports show it. */
+export const shown = (file: string): string => path.relative(".", file).replaceAll(path.sep, "/") || ".";
+
+export function findRepository(file: string): string | undefined {
+  if (existsSync(path.join(file, ".git"))) return file;
+  return path.dirname(file) === file ? undefined : findRepository(path.dirname(file));
+}
+
+/** `locate` gives the place on disk for a path of the working tree. */
+export function readFolders(locate = (file: string) => file): TreeReader {
+  function typeOf(file: string): EntryType | undefined {
+    const stats = unlessThrows(() => lstatSync(locate(file)));
+    if (stats?.isSymbolicLink()) return "link";
+    if (stats?.isDirectory()) return "folder";
+    return stats?.isFile() ? "file" : undefined;
+  }
+  const read = (file: string): Buffer =>
+    typeOf(file) === "link" ? readlinkSync(locate(file), "buffer") : readFileSync(locate(file));
+  return { typeOf, namesIn: (folder) => readdirSync(locate(folder)), read: async (files) => files.map(read) };
+}
+
+/** Reads Git's objects directly, because a checkout or an archive would run hooks and filters. */
+export async function readCommit(scratch: string, repository: string, revision: string): Promise<TreeReader> {
+  const git = (args: string[], input?: string) => runProgram(scratch, ["git", "-C", repository, ...args], { input });
+  const listing = await git(["ls-tree", "-rtz", "--end-of-options", `${revision}^{commit}`]);
+  if (!listing.isSuccess)
+    throw new NoVerdictError(
+      `${revision} is neither a folder nor a revision of this repository (${listing.error}). In a shallow clone, fetch it first`,
+    );
+  const entries = new Map<string, { type: EntryType; id: string }>([[repository, { type: "folder", id: "" }]]);
+  const names = new Map<string, string[]>();
+  for (const [, mode, id, name] of listing.output.toString().matchAll(/(\d+) \w+ (\w+)\t([^\0]*)\0/g)) {
+    const file = path.join(repository, name);
+    // A crafted commit can have entries such as `..`.
+    if (name.split(/[/\\]/).some((part) => part === "." || part === "..")) continue;
+    const otherType = mode.startsWith("10") ? "file" : "folder";
+    entries.set(file, { type: mode === "120000" ? "link" : otherType, id });
+    names.getOrInsert(path.dirname(file), []).push(path.basename(file));
+  }
+  return {
+    typeOf: (file) => entries.get(file)?.type,
+    namesIn: (folder) => names.get(folder) ?? [],
+    async read(files) {
+      const { output } = await git(["cat-file", "--batch"], files.map((file) => `${entries.get(file)?.id}\n`).join(""));
+      let offset = 0;
+      return files.map((file) => {
+        const start = output.indexOf("\n", offset) + 1;
+        const size = Number(output.toString("latin1", offset, start).split(" ")[2]);
+        if (Number.isNaN(size)) throw new NoVerdictError(`Git cannot read ${shown(file)} in ${revision}: fetch it`);
+        offset = start + size + 1;
+        return output.subarray(start, start + size);
+      });
+    },
+  };
+}
+
+/** Follows only the links that stay inside `boundary`, because a stranger's link could put any file into a report. */
+export class RevisionTree {
+  /** The links that lead outside, or nowhere. */
+  readonly skippedLinks = new Set<string>();
+
+  constructor(
+    private readonly reader: TreeReader,
+    private readonly boundary: string,
+  ) {}
+
+  /** Returns the path without links. */
+  private async resolve(file: string, linksLeft = MAX_LINKS): Promise<string | undefined> {
+    if (file === this.boundary || !isBelow(file, this.boundary)) return file;
+    const parent = await this.resolve(path.dirname(file), linksLeft);
+    const entry = parent && path.join(parent, path.basename(file));
+    if (!entry || this.reader.typeOf(entry) !== "link") return entry;
+    const target = path.resolve(parent, String(await this.reader.read([entry])));
+    const real = linksLeft > 0 && isBelow(target, this.boundary) && (await this.resolve(target, linksLeft - 1));
+    if (real && this.reader.typeOf(real)) return real;
+    this.skippedLinks.add(entry);
+    return undefined;
+  }
+
+  async typeOf(file: string): Promise<EntryType | undefined> {
+    const real = await this.resolve(file);
+    return real === undefined ? undefined : this.reader.typeOf(real);
+  }
+
+  /** Outside a repository, no boundary is known, so a base such as `../base` may be anywhere. */
+  async contains(file: string): Promise<boolean> {
+    const isAllowed = isBelow(file, this.boundary) || findRepository(this.boundary) === undefined;
+    return isAllowed && (await this.typeOf(file)) !== undefined;
+  }
+
+  /** Lists the files at or below a path. It does not enter the folders that `isLeftOut` selects. */
+  async listFiles(root: string, isLeftOut = (name: string): boolean => name === ".git"): Promise<string[]> {
+    const files: string[] = [];
+    const visit = async (file: string, ancestors: readonly string[]): Promise<void> => {
+      const real = await this.resolve(file);
+      if (!real || ancestors.includes(real)) return;
+      const type = this.reader.typeOf(real);
+      if (type === "file" && files.push(file) > MAX_FILES)
+        throw new NoVerdictError(
+          `${shown(root)} has more than ${MAX_FILES} files: name the folders with the manifests`,
+        );
+      for (const name of type === "folder" ? this.reader.namesIn(real).sort() : [])
+        if (name !== "node_modules" && !isLeftOut(name)) await visit(path.join(file, name), [...ancestors, real]);
+    };
+    await visit(root, []);
+    return files;
+  }
+
+  async read(files: readonly string[]): Promise<Buffer[]> {
+    return this.reader.read(await Promise.all(files.map(async (file) => (await this.resolve(file)) ?? file)));
+  }
+
+  /** Copies a file or a folder to `target`, with the contents of links. */
+  async copy(root: string, target: string): Promise<void> {
+    const files = await this.listFiles(root);
+    for (const [i, content] of (await this.read(files)).entries()) {
+      const copy = path.join(target, path.relative(root, files[i]));
+      await mkdir(path.dirname(copy), { recursive: true });
+      await writeFile(copy, content);
+    }
+  }
+}
