@@ -8,12 +8,12 @@ import type {
   Pod,
   Service,
 } from "../../api/kinds/schema/api/core.v1.js";
-import { isNodeReady } from "../../client/helpers/nodes.js";
 import { ration } from "../runtime/collections.js";
 import {
   endpointHostname,
   HEADLESS_SERVICE_LABEL,
   isHeadless,
+  isReady,
   LAST_CHANGE_TRIGGER_TIME,
   podIPs,
   resolvePorts,
@@ -58,7 +58,7 @@ export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubs
     if (!address) continue;
     const addSubset = (ports: EndpointPort[]): void => {
       subsets.push(
-        publishNotReady || isNodeReady(pod) ? { addresses: [address], ports } : { notReadyAddresses: [address], ports },
+        publishNotReady || isReady(pod) ? { addresses: [address], ports } : { notReadyAddresses: [address], ports },
       );
     };
     if (isHeadlessWithoutPorts) addSubset([]);

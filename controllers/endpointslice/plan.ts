@@ -5,9 +5,8 @@
 
 import type { Node, Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
-import { isNodeReady } from "../../client/helpers/nodes.js";
 import type { SlicePort } from "../runtime/endpoints/hash.js";
-import { endpointHostname, podIPs, resolvePorts, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
+import { endpointHostname, isReady, podIPs, resolvePorts, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 import { withHints } from "./hints.js";
 import { placeEndpoints } from "./placement.js";
 import {
@@ -53,7 +52,7 @@ export interface SlicePlan extends SliceChanges {
  * Builds the endpoint for a pod. Its address list is empty if the pod has no IP of this family. Source: podToEndpoint.
  */
 export function podEndpoint(pod: Pod, node: Node | undefined, service: Service, addressType: AddressType): Endpoint {
-  const serving = isNodeReady(pod);
+  const serving = isReady(pod);
   const terminating = pod.metadata.deletionTimestamp !== undefined;
   const zone = node && zoneOf(node);
   const hostname = endpointHostname(pod, service);

@@ -1,8 +1,6 @@
-import type { Features } from "../../api/kinds/releases/types.js";
 import type { MetricSpec, MetricStatus } from "../../api/kinds/schema/api/autoscaling.v2.js";
 import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
-import type { Pod } from "../../client/api.js";
-import type { Tolerances } from "./calculator.js";
+import type { CalculatorInput } from "./calculator.js";
 import type { AutoscalerSample } from "./samples.js";
 
 /**
@@ -24,19 +22,14 @@ export interface MetricProposal {
 }
 
 /** The state and metrics of a scale target. */
-export interface MetricsContext {
-  readonly features: Features;
+export interface MetricsContext extends Pick<CalculatorInput, "features" | "replicas" | "pods" | "tolerances" | "now"> {
   readonly namespace: string;
-  readonly replicas: number;
   /** `status.replicas`, which differs from `replicas` during scaling. Defaults to `replicas`. */
   readonly statusReplicas?: number;
-  readonly pods: readonly Pod[];
   /** The pods' metrics, or client-go's error message. */
   readonly metrics: readonly PodMetrics[] | string;
   /** The responses of the custom and external metrics APIs. */
   readonly adapterResponses?: AdapterResponses;
-  readonly tolerances: Tolerances;
-  readonly now: number;
 }
 
 /** A metric value in milli-units, with the name of the object that it describes. */

@@ -4,8 +4,16 @@
  */
 
 import type { Binding } from "../../api/kinds/schema/api/core.v1.js";
-import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
-import { keyOf, NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS } from "../../client/api.js";
+import {
+  keyOf,
+  NODES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PODS,
+  type Pod,
+} from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { Timer } from "../../client/component/types.js";
 import type { ControllerContext } from "../../client/controller/types.js";

@@ -2,8 +2,7 @@
 import { matchesLabelSet, matchesValidSelector } from "../../api/kinds/labels.js";
 import { REPLICA_SETS, REPLICATION_CONTROLLERS, STATEFUL_SETS } from "../../api/kinds/resources.js";
 import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
-import type { Pod } from "../../client/api.js";
-import { SERVICES } from "../../client/api.js";
+import { type Pod, SERVICES } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import { indexServices } from "../runtime/endpoints/pods.js";
 import type { PodMatcher } from "./matching-pods.js";

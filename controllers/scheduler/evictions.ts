@@ -1,7 +1,6 @@
 /** Deletes the victims of a preemption. Source: pkg/scheduler/framework/preemption/executor.go. */
 
-import type { Pod } from "../../client/api.js";
-import { PODS } from "../../client/api.js";
+import { PODS, type Pod } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { Clock } from "../../client/component/types.js";
 import type { EventSeriesRecorder } from "../../client/events/series.js";

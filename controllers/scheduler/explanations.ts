@@ -3,8 +3,7 @@
  * is the responsible plugin or field, and `unblocks` is the change that would end the wait.
  */
 
-import type { PersistentVolumeClaim, Pod } from "../../client/api.js";
-import { keyOf } from "../../client/api.js";
+import { keyOf, type PersistentVolumeClaim, type Pod } from "../../client/api.js";
 import { type DecisionStatement, podRef } from "../../client/explanations/journal.js";
 import { advise, deleting, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { formatNameList } from "../runtime/explanations.js";

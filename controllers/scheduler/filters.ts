@@ -10,8 +10,14 @@ import { createSearchBudget } from "./allocator/search.js";
 import { mayNeedAttaching } from "./attachable.js";
 import type { ClusterInfo } from "./cluster-info.js";
 import type { DefaultSelector } from "./default-selector.js";
-import type { DeviceDemand } from "./devices.js";
-import { type ClaimChoice, chooseDevices, type DeviceListers, deviceClaims, findClaimProblem } from "./devices.js";
+import {
+  type ClaimChoice,
+  chooseDevices,
+  type DeviceDemand,
+  type DeviceListers,
+  deviceClaims,
+  findClaimProblem,
+} from "./devices.js";
 import { comesFromDevices, type ExtendedResourceState, extendedResourceState } from "./extended.js";
 import { declaredFeatures, neededFeatures } from "./features.js";
 import { exceedsVolumeLimits, findMissingDriver } from "./limits.js";

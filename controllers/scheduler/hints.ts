@@ -9,15 +9,15 @@
 
 import type { Namespace, PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
-import type {
-  CSIDriver,
-  Node,
-  PersistentVolume,
-  PersistentVolumeClaim,
-  Pod,
-  VolumeAttachment,
+import {
+  type CSIDriver,
+  keyOf,
+  type Node,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  type VolumeAttachment,
 } from "../../client/api.js";
-import { keyOf } from "../../client/api.js";
 import { fitsNodeAffinity, type SelectableNode, tolerates, untoleratedTaint } from "../../client/helpers/nodes.js";
 import { type DeviceClass, isClaimForPod, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import {

@@ -1,8 +1,7 @@
 /** What the scheduler keeps about one pod, and about one node with its pods. */
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { ContainerPort, PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
-import type { Node, Pod } from "../../client/api.js";
-import { keyOf } from "../../client/api.js";
+import { keyOf, type Node, type Pod } from "../../client/api.js";
 import { claimKeysOf } from "../volume/api.js";
 import { mayNeedAttaching } from "./attachable.js";
 import {

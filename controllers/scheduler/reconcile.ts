@@ -3,8 +3,7 @@
  * While its binding is in progress, a pod is "assumed": the cache already counts it on the chosen node.
  */
 
-import type { Pod } from "../../client/api.js";
-import { keyOf, PODS, splitKey } from "../../client/api.js";
+import { keyOf, PODS, type Pod, splitKey } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { Timer } from "../../client/component/types.js";
 import type { ControllerContext, RunningController } from "../../client/controller/types.js";

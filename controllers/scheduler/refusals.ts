@@ -13,8 +13,15 @@ import { claimClass } from "../volume/api.js";
 import { findMismatches } from "../volume/match.js";
 import { describeFailedTerms, formatLabel } from "../volume/refusals.js";
 import { AllocationError } from "./allocator/requests.js";
-import type { CycleState, SchedulingContext } from "./filters.js";
-import { filterNode, fitResources, isPortTaken, preFilter, UNSCHEDULABLE_TAINT } from "./filters.js";
+import {
+  type CycleState,
+  filterNode,
+  fitResources,
+  isPortTaken,
+  preFilter,
+  type SchedulingContext,
+  UNSCHEDULABLE_TAINT,
+} from "./filters.js";
 import { type NodeInfo, podInfo } from "./node-info.js";
 import { affinityTerm, meetsAffinity } from "./pod-affinity.js";
 import { amountOf, formatAmount } from "./resources.js";

@@ -5,8 +5,7 @@
 
 import type { ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
 import { formatTime } from "../../api/kinds/time.js";
-import type { Pod } from "../../client/api.js";
-import { PODS } from "../../client/api.js";
+import { PODS, type Pod } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";

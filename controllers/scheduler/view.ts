@@ -4,15 +4,18 @@
  */
 
 import type { Features } from "../../api/kinds/releases/types.js";
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
 import {
   keyOf,
   NAMESPACES,
   NODES,
+  type Node,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
   POD_DISRUPTION_BUDGETS,
   PODS,
+  type Pod,
 } from "../../client/api.js";
 import { CHANGES_ONLY, type Informer, type Informers } from "../../client/client.js";
 import {

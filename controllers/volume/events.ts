@@ -1,16 +1,15 @@
 /** Routes object changes to the work queues of the volume controllers. */
 
 import type { Features } from "../../api/kinds/releases/types.js";
-import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
-import { keyOf } from "../../client/api.js";
+import { keyOf, type PersistentVolume, type PersistentVolumeClaim, type Pod } from "../../client/api.js";
 import type { WorkQueue } from "../../client/controller/types.js";
-import type { VolumeInformers } from "./api.js";
 import {
   claimKeysOf,
   hasFinalizer,
   PV_PROTECTION_FINALIZER,
   PVC_PROTECTION_FINALIZER,
   type StorageClass,
+  type VolumeInformers,
 } from "./api.js";
 import { affectsBoundClaim } from "./binder/plan.js";
 import type { VolumeDriverLookup } from "./driver/driver.js";

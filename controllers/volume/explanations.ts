@@ -1,8 +1,13 @@
 /** Explains to `mockube why` what claims and volumes are waiting for. Pure. */
 
 import type { Features } from "../../api/kinds/releases/types.js";
-import type { PersistentVolume, PersistentVolumeClaim, Pod, VolumeAttachment } from "../../client/api.js";
-import { splitKey } from "../../client/api.js";
+import {
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  splitKey,
+  type VolumeAttachment,
+} from "../../client/api.js";
 import { command } from "../../client/explanations/commands.js";
 import { type DecisionStatement, podRef, refOf } from "../../client/explanations/journal.js";
 import { advise, type NamedObject, type PhraseValue, say, verbatim } from "../../client/explanations/phrase.js";

@@ -3,12 +3,12 @@
  * modification, and claims of ephemeral volumes. This file only connects informers, queues and reconcilers.
  */
 
-import type { PersistentVolume } from "../../client/api.js";
 import {
   keyOf,
   NODES,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
+  type PersistentVolume,
   PODS,
   VOLUME_ATTACHMENTS,
 } from "../../client/api.js";

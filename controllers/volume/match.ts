@@ -6,8 +6,7 @@
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type { Features } from "../../api/kinds/releases/types.js";
 import { compareQuantity } from "../../api/machinery/quantity.js";
-import type { Node, PersistentVolume, PersistentVolumeClaim } from "../../client/api.js";
-import { keyOf } from "../../client/api.js";
+import { keyOf, type Node, type PersistentVolume, type PersistentVolumeClaim } from "../../client/api.js";
 import type { Shortfall } from "../../client/explanations/refusals.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";

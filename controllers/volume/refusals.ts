@@ -1,7 +1,12 @@
 /** Says what the volumes that nearly match a claim lack, by the predicates of match.ts, for `mockube why`. */
 import type { NodeSelector } from "../../api/kinds/schema/api/core.v1.js";
-import type { PersistentVolume, PersistentVolumeClaim } from "../../client/api.js";
-import { NODES, PERSISTENT_VOLUMES, STORAGE_CLASSES } from "../../client/api.js";
+import {
+  NODES,
+  PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  STORAGE_CLASSES,
+} from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import { type PhraseValue, say } from "../../client/explanations/phrase.js";
 import type { Refusal, Shortfall } from "../../client/explanations/refusals.js";

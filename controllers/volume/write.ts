@@ -4,8 +4,14 @@
  * was based.
  */
 
-import type { ApiObject, PersistentVolume, PersistentVolumeClaim } from "../../client/api.js";
-import { keyOf, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "../../client/api.js";
+import {
+  type ApiObject,
+  keyOf,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+} from "../../client/api.js";
 import type { Client, ResourceClient } from "../../client/client.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { quantityToNumber } from "./amount.js";

@@ -15,8 +15,7 @@ import { isStopped } from "../node/status.js";
 import { LeaseExpiryTracker } from "./expiry.js";
 import { HeldLeases, nodeOwnerMetadata } from "./leases.js";
 import { shareNodes } from "./plan.js";
-import type { RepeatingWork } from "./repeating.js";
-import { repeat } from "./repeating.js";
+import { type RepeatingWork, repeat } from "./repeating.js";
 
 interface SharingOptions {
   /** Informers of the whole cluster. */

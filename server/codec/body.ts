@@ -3,8 +3,7 @@
  * throws upstream's errors.
  */
 
-import type { Kind } from "../../api/kinds/kind.js";
-import { apiVersionOf } from "../../api/kinds/kind.js";
+import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { DEFAULT_RELEASE, type Release } from "../../api/kinds/releases/index.js";
 import { withoutUnknownFields } from "../../api/kinds/releases/rules.js";

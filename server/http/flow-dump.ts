@@ -2,8 +2,6 @@
  * Serves the debug pages under `/debug/api_priority_and_fairness/`. Source: apiserver
  * pkg/util/flowcontrol/apf_controller_debug.go.
  */
-
-import { ZERO_TIME } from "../../api/kinds/time.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import type { FlowRequest, FlowSeat, PriorityLevel } from "../flowcontrol/level.js";
 import { pageNotFound } from "../transport/plain-text.js";
@@ -23,6 +21,8 @@ const DETAIL_COLUMNS = "UserName Verb APIPath Namespace Name APIVersion Resource
 const MIN_COLUMN_WIDTH = 8;
 /** Shown for a queue index or request index that does not apply. */
 const NO_INDEX = -1;
+/** Go's zero time, which is shown as the start time of a waiting request. */
+const ZERO_TIME = "0001-01-01T00:00:00Z";
 
 /** Aligns rows in columns, like Go's tabwriter. */
 function formatTable(rows: readonly DumpRow[]): string {

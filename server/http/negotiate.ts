@@ -18,6 +18,7 @@ export interface NegotiatedMediaType {
   readonly pretty?: boolean;
 }
 
+/** The media types of responses. Source: negotiation.MediaTypesForSerializer, with the default serializers. */
 export const MEDIA_TYPES: readonly MediaType[] = [
   "application/json",
   "application/yaml",

@@ -1,4 +1,4 @@
-import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import { apiVersionOf } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 import type { KeyValue } from "../../storage/store.js";
@@ -8,7 +8,7 @@ import { decodeEntry } from "../objects/entries.js";
 import { canonicalize } from "../objects/normalize.js";
 import type { Services } from "../pipeline/contracts/types.js";
 import { parseResourceVersion } from "../pipeline/options/resource-version.js";
-import type { Selection } from "../pipeline/options/selection.js";
+import type { SelectedCollection } from "../pipeline/options/selection.js";
 import { type ActiveWatch, type WatchSink, watch } from "../pipeline/verbs/watch.js";
 import type { StreamClock } from "../transport/stream-clock.js";
 import type { DelayedOutput } from "./delayed-output.js";
@@ -18,11 +18,8 @@ import type { ListQuery } from "./query.js";
 import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
 import { type QueuedWatchEvent, type WatchEncoder, WatchQueue } from "./watch-queue.js";
 
-interface WatchStreamRequest {
-  readonly kind: Kind;
-  readonly namespace: string;
+interface WatchStreamRequest extends SelectedCollection {
   readonly query: ListQuery;
-  readonly selection: Selection;
   readonly accepted: NegotiatedMediaType;
   /** Returns the `includeObject` parameter, which says how much of an object each Table row contains. */
   includeObject(): IncludeObject;

@@ -1,3 +1,4 @@
+/** Tracks how much of a volume's capacity its files use. */
 import { join } from "node:path";
 import { readableEntries } from "../../host/files/readable-entries.js";
 import { CapacityError } from "../errors.js";

@@ -3,7 +3,7 @@
  * is in memory until its first change. Then it moves to the pod's folder, where restarts and forks find it.
  */
 import { posix } from "node:path";
-import { SystemError } from "../errors.js";
+import { ignoreSystemError } from "../errors.js";
 import type { Disks } from "./disks.js";
 import { file, folder } from "./layer.js";
 import { memoryVolume } from "./memory.js";
@@ -94,11 +94,9 @@ export function sharedFileVolume(
 
 /** Makes all containers see the generated content again. The file stays, because real containers have it mounted. */
 export function resetSharedFile({ content, sharedPath }: FileSource, disks: Disks): void {
-  try {
+  // After a failure, the container can start with the changed file.
+  ignoreSystemError(() => {
     const stored = sharedPath && storedFile(sharedPath, disks);
     if (stored) overwrite(stored, content());
-  } catch (error) {
-    // The container can start with the changed file.
-    if (!(error instanceof SystemError)) throw error;
-  }
+  });
 }

@@ -2,17 +2,16 @@
  * Matches requests against the rules of webhooks and policies. Source: apiserver
  * pkg/admission/plugin/webhook/predicates/rules.
  */
+
+import type { ResourceRef } from "../resources.js";
 import type { RuleWithOperations } from "../schema/api/admissionregistration.v1.js";
 
 /**
  * The request attributes that rules match. `namespace` is the object's own name for a Namespace, "" for other
  * cluster-scoped objects.
  */
-export interface AdmissionSubject {
+export interface AdmissionSubject extends ResourceRef {
   readonly operation: string;
-  readonly group: string;
-  readonly version: string;
-  readonly resource: string;
   readonly subresource: string;
   readonly namespace: string;
 }

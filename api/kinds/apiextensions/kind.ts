@@ -5,16 +5,16 @@
 import { cloneJson, setOwnProperty } from "../../machinery/exact.js";
 import { formatGoValue, sameJson } from "../go-fmt.js";
 import { compareVersions } from "../groups.js";
-import type {
-  Conversion,
-  CustomKindVersions,
-  Kind,
-  ScaleSubresource,
-  StoredAs,
-  Verb,
-  ViewSubresource,
+import {
+  type Conversion,
+  type CustomKindVersions,
+  defaultCustomObject,
+  type Kind,
+  type ScaleSubresource,
+  type StoredAs,
+  type Verb,
+  type ViewSubresource,
 } from "../kind.js";
-import { defaultCustomObject } from "../kind.js";
 import type { ApiObject, Unstructured } from "../object.js";
 import type {
   CustomResourceDefinition,

@@ -1,7 +1,12 @@
 /** Tells the user of `up` or `exec`, once, that a claim waits for a default StorageClass. */
 
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
-import { keyOf, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "../../../client/api.js";
+import {
+  keyOf,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+} from "../../../client/api.js";
 import type { Informers } from "../../../client/index.js";
 import type { Cluster } from "../../../cluster/index.js";
 import { CLASSES, type StorageClass } from "../../../controllers/volume/api.js";

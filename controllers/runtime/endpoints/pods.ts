@@ -8,7 +8,6 @@ import type { ApiObject } from "../../../api/kinds/object.js";
 import type { EndpointPort, Pod, PodCondition, Service, ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
 import { BUDGETS } from "../../../api/machinery/budgets.js";
 import type { Informer } from "../../../client/client.js";
-import { isNodeReady } from "../../../client/helpers/nodes.js";
 import { isPodTerminal } from "../../../client/helpers/pod-util.js";
 import { formatTimestamp, parseTime } from "../../../client/helpers/time.js";
 import { indexBySelector, listByLabels } from "../label-index.js";
@@ -25,6 +24,7 @@ export const LAST_CHANGE_TRIGGER_TIME = "endpoints.kubernetes.io/last-change-tri
 const readyCondition = (pod: Pod): PodCondition | undefined =>
   (pod.status?.conditions ?? []).find((condition) => condition.type === "Ready");
 
+export const isReady = (pod: Pod): boolean => readyCondition(pod)?.status === "True";
 export const podIPs = (pod: Pod): string[] => (pod.status?.podIPs ?? []).map((podIp) => podIp.ip);
 
 /**
@@ -79,7 +79,7 @@ export const podsForService = (pods: Informer<Pod>, { metadata, spec }: Service)
 export function podEndpointsChanged(pod: Pod, old: Pod): boolean {
   return (
     pod.metadata.deletionTimestamp !== old.metadata.deletionTimestamp ||
-    isNodeReady(pod) !== isNodeReady(old) ||
+    isReady(pod) !== isReady(old) ||
     isPodTerminal(pod) !== isPodTerminal(old) ||
     pod.spec?.hostname !== old.spec?.hostname ||
     pod.spec?.subdomain !== old.spec?.subdomain ||

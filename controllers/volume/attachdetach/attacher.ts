@@ -3,8 +3,12 @@
  * kubernetes-csi/external-attacher pkg/controller (csi_handler.go, util.go).
  */
 
-import type { PersistentVolume, VolumeAttachment } from "../../../client/api.js";
-import { PERSISTENT_VOLUMES, VOLUME_ATTACHMENTS } from "../../../client/api.js";
+import {
+  PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  VOLUME_ATTACHMENTS,
+  type VolumeAttachment,
+} from "../../../client/api.js";
 import type { Client } from "../../../client/client.js";
 import type { ControllerContext } from "../../../client/controller/types.js";
 import { errorMessage, ignoreErrors, isNotFound } from "../../../client/errors.js";

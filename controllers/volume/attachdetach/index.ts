@@ -3,23 +3,21 @@
  * the pods of a claim and the attachments of a node, so pods without claims cause no work.
  */
 
-import type {
-  CSIDriver,
-  Node,
-  PersistentVolume,
-  PersistentVolumeClaim,
-  Pod,
-  VolumeAttachment,
-} from "../../../client/api.js";
 import {
   CSI_DRIVERS,
+  type CSIDriver,
   keyOf,
   NODES,
+  type Node,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
   PODS,
+  type Pod,
   splitKey,
   VOLUME_ATTACHMENTS,
+  type VolumeAttachment,
 } from "../../../client/api.js";
 import { CHANGES_ONLY } from "../../../client/client.js";
 import type { Controller, ControllerContext, WorkQueue } from "../../../client/controller/types.js";

@@ -5,8 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import type { Features } from "../../../api/kinds/releases/types.js";
-import type { Node, PersistentVolume, Pod, VolumeAttachment } from "../../../client/api.js";
-import { keyOf } from "../../../client/api.js";
+import { keyOf, type Node, type PersistentVolume, type Pod, type VolumeAttachment } from "../../../client/api.js";
 import type { AttachableVolume } from "../../../client/helpers/attachable-volumes.js";
 import { isNodeReady } from "../../../client/helpers/nodes.js";
 import { isPodTerminal, isTerminating } from "../../../client/helpers/pod-util.js";

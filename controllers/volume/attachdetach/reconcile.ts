@@ -1,22 +1,28 @@
 /** Creates and deletes VolumeAttachments, records their Events, and maintains each Node's `status.volumesAttached`. */
 
-import type { CSIDriver, Node, PersistentVolume, Pod, VolumeAttachment } from "../../../client/api.js";
-import { NODES, VOLUME_ATTACHMENTS } from "../../../client/api.js";
+import {
+  type CSIDriver,
+  NODES,
+  type Node,
+  type PersistentVolume,
+  type Pod,
+  VOLUME_ATTACHMENTS,
+  type VolumeAttachment,
+} from "../../../client/api.js";
 import type { Client, Informer } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import { controllerClient } from "../../../client/controller/context.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import type { DecisionStatement } from "../../../client/explanations/journal.js";
-import type { AttachableVolume } from "../../../client/helpers/attachable-volumes.js";
 import {
+  type AttachableVolume,
   getAttachableVolume,
   isControllerAttached,
   translateToCsi,
 } from "../../../client/helpers/attachable-volumes.js";
 import { parseTime } from "../../../client/helpers/time.js";
-import type { VolumeInformers } from "../api.js";
-import { PODS_BY_CLAIM } from "../api.js";
+import { PODS_BY_CLAIM, type VolumeInformers } from "../api.js";
 import { explainDeletedNodeWait } from "../explanations.js";
 import { BY_NODE, BY_UNIQUE_NAME, BY_VOLUME } from "./api.js";
 import {

@@ -4,8 +4,12 @@
  */
 
 import { attributesClasses } from "../../../api/kinds/core/resourcequota/usage/claims.js";
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "../../../client/api.js";
+import {
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+} from "../../../client/api.js";
 import type { Controller } from "../../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";

@@ -5,8 +5,7 @@
 
 import type { Features } from "../../../api/kinds/releases/types.js";
 import { defaultClass } from "../../../api/kinds/storage/storageclass/default-class.js";
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
-import { keyOf } from "../../../client/api.js";
+import { keyOf, type PersistentVolume, type PersistentVolumeClaim } from "../../../client/api.js";
 import { PROVISIONED_BY } from "../../../client/disks/disk-identity.js";
 import { migratedDriver } from "../../../client/helpers/attachable-volumes.js";
 import type { PlannedEvent } from "../../runtime/planned-event.js";

@@ -1,7 +1,13 @@
 /** Carries out the binder's plans: syncClaim, syncVolume, reclaiming, and the in-tree provisioner. */
 
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
-import { keyOf, NODES, PERSISTENT_VOLUMES, splitKey } from "../../../client/api.js";
+import {
+  keyOf,
+  NODES,
+  PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  splitKey,
+} from "../../../client/api.js";
 import type { Client } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import type { ControllerContext } from "../../../client/controller/types.js";
@@ -11,7 +17,6 @@ import type { DecisionNotes } from "../../../client/explanations/journal.js";
 import { migratedDriver } from "../../../client/helpers/attachable-volumes.js";
 import { isPodTerminal } from "../../../client/helpers/pod-util.js";
 import type { PlannedEvent } from "../../runtime/planned-event.js";
-import type { VolumeInformers } from "../api.js";
 import {
   annotation,
   BETA_STORAGE_PROVISIONER,
@@ -23,6 +28,7 @@ import {
   SELECTED_NODE_ANNOTATION,
   STORAGE_PROVISIONER_ANNOTATION,
   type StorageClass,
+  type VolumeInformers,
   withClaimGvk,
   withoutFinalizer,
   withVolumeGvk,

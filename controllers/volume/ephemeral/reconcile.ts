@@ -4,8 +4,13 @@
  */
 
 import type { PersistentVolumeClaimTemplate } from "../../../api/kinds/schema/api/core.v1.js";
-import type { PersistentVolumeClaim, Pod } from "../../../client/api.js";
-import { PERSISTENT_VOLUME_CLAIMS, splitKey, withGvk } from "../../../client/api.js";
+import {
+  PERSISTENT_VOLUME_CLAIMS,
+  type PersistentVolumeClaim,
+  type Pod,
+  splitKey,
+  withGvk,
+} from "../../../client/api.js";
 import type { Informer, ResourceClient } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import { controllerClient } from "../../../client/controller/context.js";

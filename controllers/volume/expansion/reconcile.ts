@@ -3,8 +3,7 @@
  * pkg/controller/volume/expand/expand_controller.go.
  */
 
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
-import { splitKey } from "../../../client/api.js";
+import { type PersistentVolume, type PersistentVolumeClaim, splitKey } from "../../../client/api.js";
 import type { Informer } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import { controllerClient } from "../../../client/controller/context.js";

@@ -3,8 +3,7 @@
  * in the claim and volume. Source: kubernetes-csi/external-resizer pkg/controller.
  */
 
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
-import { splitKey } from "../../../client/api.js";
+import { type PersistentVolume, type PersistentVolumeClaim, splitKey } from "../../../client/api.js";
 import type { Client } from "../../../client/client.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { errorMessage } from "../../../client/errors.js";
@@ -13,13 +12,13 @@ import { isPodTerminal } from "../../../client/helpers/pod-util.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
 import { quantityToNumber } from "../amount.js";
-import type { VolumeInformers } from "../api.js";
 import {
   annotation,
   hasAnnotation,
   PODS_BY_CLAIM,
   PRE_RESIZE_CAPACITY,
   STORAGE_RESIZER_ANNOTATION,
+  type VolumeInformers,
   volumeClass,
   withClaimGvk,
 } from "../api.js";

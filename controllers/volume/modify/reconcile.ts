@@ -1,10 +1,12 @@
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
-import { keyOf, splitKey } from "../../../client/api.js";
+/**
+ * Applies a claim's VolumeAttributesClass parameters to its volume, as the external resizer does. Source:
+ * external-resizer pkg/modifycontroller.
+ */
+import { keyOf, type PersistentVolume, type PersistentVolumeClaim, splitKey } from "../../../client/api.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
-import type { VolumeInformers } from "../api.js";
-import { type AttributesClass, withClaimGvk } from "../api.js";
+import { type AttributesClass, type VolumeInformers, withClaimGvk } from "../api.js";
 import type { VolumeDriver, VolumeDriverLookup } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "../expansion/slow-set.js";

@@ -1,7 +1,12 @@
 /** Maintains the protection finalizers of claims and volumes, and the claims' Unused condition. */
 
-import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../client/api.js";
-import { PERSISTENT_VOLUME_CLAIMS, splitKey } from "../../../client/api.js";
+import {
+  PERSISTENT_VOLUME_CLAIMS,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  splitKey,
+} from "../../../client/api.js";
 import type { Client, Informer } from "../../../client/client.js";
 import { controllerClient } from "../../../client/controller/context.js";
 import type { ControllerContext } from "../../../client/controller/types.js";

@@ -3,8 +3,14 @@
  * process. Source: external-provisioner, `--node-deployment`.
  */
 
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
-import { keyOf, NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "../../../client/api.js";
+import {
+  keyOf,
+  NODES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+} from "../../../client/api.js";
 import type { Timer } from "../../../client/component/types.js";
 import type { Controller } from "../../../client/controller/types.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";

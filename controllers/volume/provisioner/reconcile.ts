@@ -3,15 +3,22 @@
  * sigs.k8s.io/sig-storage-lib-external-provisioner controller (shouldProvision, shouldDelete).
  */
 
-import type { Node, PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from "../../../client/api.js";
-import { keyOf, NODES, PERSISTENT_VOLUMES, splitKey } from "../../../client/api.js";
+import {
+  keyOf,
+  NODES,
+  type Node,
+  PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  splitKey,
+  type VolumeAttachment,
+} from "../../../client/api.js";
 import type { Client, Informer } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { PROVISIONED_BY } from "../../../client/disks/disk-identity.js";
 import { errorMessage, ignoreErrors, isAlreadyExists, isNotFound } from "../../../client/errors.js";
 import type { DecisionNotes } from "../../../client/explanations/journal.js";
-import type { VolumeInformers } from "../api.js";
 import {
   annotation,
   BETA_STORAGE_PROVISIONER,
@@ -23,6 +30,7 @@ import {
   SELECTED_NODE_ANNOTATION,
   STORAGE_PROVISIONER_ANNOTATION,
   type StorageClass,
+  type VolumeInformers,
   withClaimGvk,
   withFinalizer,
   withoutFinalizer,

@@ -3,8 +3,7 @@
  * pkg/controller/controller.go, prepareProvision.
  */
 import type { TypedLocalObjectReference } from "../../../api/kinds/schema/api/core.v1.js";
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
-import { keyOf } from "../../../client/api.js";
+import { keyOf, type PersistentVolume, type PersistentVolumeClaim } from "../../../client/api.js";
 import { quantityToNumber } from "../amount.js";
 import type { StorageClass } from "../api.js";
 import type { ContentSource, VolumeDriver } from "../driver/driver.js";

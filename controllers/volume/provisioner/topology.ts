@@ -3,8 +3,7 @@
  * (GenerateAccessibilityRequirements), csi-translation-lib TranslateInTreeStorageClassToCSI.
  */
 import { ZONE_LABEL } from "../../../api/kinds/core/node/labels.js";
-import type { Node, PersistentVolumeClaim } from "../../../client/api.js";
-import { keyOf } from "../../../client/api.js";
+import { keyOf, type Node, type PersistentVolumeClaim } from "../../../client/api.js";
 import { migratedDriver } from "../../../client/helpers/attachable-volumes.js";
 import type { StorageClass } from "../api.js";
 import type { ContentSource } from "../driver/driver.js";

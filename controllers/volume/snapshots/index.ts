@@ -1,7 +1,6 @@
 /** Volume snapshots are custom resources, so their controllers run only while the CRDs exist. */
 
-import type { PersistentVolumeClaim } from "../../../client/api.js";
-import { keyOf } from "../../../client/api.js";
+import { keyOf, type PersistentVolumeClaim } from "../../../client/api.js";
 import type { ResourceRef } from "../../../client/client.js";
 import type { ControllerContext, RunningController } from "../../../client/controller/types.js";
 import type { DecisionNotes } from "../../../client/explanations/journal.js";

@@ -4,8 +4,7 @@
  * (pre-provisioned). Source: external-snapshotter pkg/common-controller/snapshot_controller.go.
  */
 import { quote } from "../../../api/machinery/field.js";
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../client/api.js";
-import { keyOf } from "../../../client/api.js";
+import { keyOf, type PersistentVolume, type PersistentVolumeClaim } from "../../../client/api.js";
 import type { PlannedEvent } from "../../runtime/planned-event.js";
 import { bytesToQuantity } from "../amount.js";
 import { hasFinalizer } from "../api.js";

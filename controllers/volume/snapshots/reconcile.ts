@@ -3,8 +3,7 @@
  * by plan.ts.
  */
 
-import type { PersistentVolumeClaim } from "../../../client/api.js";
-import { PERSISTENT_VOLUME_CLAIMS, splitKey } from "../../../client/api.js";
+import { PERSISTENT_VOLUME_CLAIMS, type PersistentVolumeClaim, splitKey } from "../../../client/api.js";
 import type { Client, Informer, ResourceClient } from "../../../client/client.js";
 import type { EventRecorder } from "../../../client/component/types.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
@@ -14,8 +13,7 @@ import { say, verbatim } from "../../../client/explanations/phrase.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import type { PlannedEvent } from "../../runtime/planned-event.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
-import type { VolumeInformers } from "../api.js";
-import { hasFinalizer, withFinalizer, withoutFinalizer } from "../api.js";
+import { hasFinalizer, type VolumeInformers, withFinalizer, withoutFinalizer } from "../api.js";
 import { CLAIMS_BY_SOURCE, sourceKey } from "../provisioner/source.js";
 import {
   BEING_DELETED_ANNOTATION,

@@ -10,6 +10,7 @@ import { MEDIA_TYPES } from "../negotiate.js";
 import { type OpenApiMethod, type OpenApiOperation, type Param, type Payload, STATUS_DESCRIPTIONS } from "./model.js";
 import { metaParams, objectParams, type ParamDescriptionLookup, pathParam, prettyParam } from "./options.js";
 
+/** Adds the media types of watch events. */
 const STREAM_TYPES: readonly string[] = [
   ...MEDIA_TYPES,
   "application/json;stream=watch",

@@ -1,3 +1,4 @@
+/** MutatingWebhookConfiguration. Source: pkg/registry/admissionregistration/mutatingwebhookconfiguration. */
 import type { MutatingWebhookConfiguration } from "../../schema/api/admissionregistration.v1.js";
 import { webhookConfigurationKind } from "../webhooks.js";
 

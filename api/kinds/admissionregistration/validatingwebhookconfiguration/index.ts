@@ -1,3 +1,4 @@
+/** ValidatingWebhookConfiguration. Source: pkg/registry/admissionregistration/validatingwebhookconfiguration. */
 import type { ValidatingWebhookConfiguration } from "../../schema/api/admissionregistration.v1.js";
 import { webhookConfigurationKind } from "../webhooks.js";
 

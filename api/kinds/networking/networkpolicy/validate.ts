@@ -4,8 +4,13 @@
  */
 
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
-import type { ParsedCIDR } from "../../../machinery/ip.js";
-import { cidrContains, isValidCIDRForLegacyField, parseCIDRSloppy, warningsForCIDR } from "../../../machinery/ip.js";
+import {
+  cidrContains,
+  isValidCIDRForLegacyField,
+  type ParsedCIDR,
+  parseCIDRSloppy,
+  warningsForCIDR,
+} from "../../../machinery/ip.js";
 import { isValidPortName, isValidPortNum } from "../../../machinery/names.js";
 import { withFeatureRevision } from "../../releases/revised-errors.js";
 import type {

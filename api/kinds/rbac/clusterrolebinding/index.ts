@@ -1,3 +1,7 @@
+/**
+ * ClusterRoleBinding. Sources: pkg/apis/rbac/validation ValidateClusterRoleBinding(Update),
+ * pkg/registry/rbac/clusterrolebinding.
+ */
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { ClusterRoleBinding } from "../../schema/api/rbac.v1.js";

@@ -1,3 +1,4 @@
+/** RoleBinding. Sources: pkg/apis/rbac/validation ValidateRoleBinding(Update), pkg/registry/rbac/rolebinding. */
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { RoleBinding } from "../../schema/api/rbac.v1.js";
