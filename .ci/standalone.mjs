@@ -186,7 +186,7 @@ for suite in ${suites.join(" ")}; do (cd "$EXAMPLES/go-operator/$suite" && ./sui
 }
 
 function checkWheel(wheel) {
-  const where = "import os, sys; print(os.path.realpath(sys.executable)); print(sys.base_prefix)";
+  const where = "import os, sys; print(os.path.realpath(sys.executable)); print(os.path.realpath(sys.base_prefix))";
   const [python, prefix] = outputOf("python3", ["-c", where])?.split("\n") ?? [];
   if (!python || outputOf(python, ["-m", "venv", at("venv")]) === undefined)
     return notRun("wheel", "there is no Python with venv");
