@@ -7,8 +7,8 @@ import type { Stats } from "node:fs";
 import { join } from "node:path";
 import { BUDGETS, inSteps } from "../../api/machinery/budgets.js";
 import { countWork } from "../../api/machinery/work.js";
-import { readableEntries } from "../../host/files/readable-entries.js";
 import { SystemError } from "../errors.js";
+import { listIfReadable } from "./disk-space.js";
 import { lstatIfExists } from "./host-calls.js";
 
 /** What a file or folder costs apart from its content. It limits their number, and so the time that a copy takes. */
@@ -29,7 +29,7 @@ export interface DiskLimit {
 /** Returns the cost of a folder's contents. Holes count, because a program can fill them. Hard links count once. */
 function costOf(folder: string, hardLinks = new Set<number>()): number {
   let cost = 0;
-  for (const name of readableEntries(folder)) {
+  for (const name of listIfReadable(folder)) {
     const path = join(folder, name);
     const stats = lstatIfExists(path);
     cost += ENTRY_COST;

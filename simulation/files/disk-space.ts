@@ -1,6 +1,7 @@
 /** Tracks how much of a volume's capacity its files use. */
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { readableEntries } from "../../host/files/readable-entries.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { CapacityError } from "../errors.js";
 import { lstatIfExists } from "./host-calls.js";
 
@@ -57,7 +58,9 @@ export function measureSize(path: string, measurement = startMeasurement()): num
   }
   if (!stats?.isDirectory()) return stats?.isFile() ? stats.size : 0;
   let bytes = 0;
-  for (const name of readableEntries(path))
+  for (const name of listIfReadable(path))
     if (measurement.remainingFiles-- > 0) bytes += measureSize(join(path, name), measurement);
   return bytes;
 }
+
+export const listIfReadable = (path: string): readonly string[] => unlessThrows(() => readdirSync(path)) ?? [];

@@ -1,6 +1,4 @@
 /** The HTTP client for the web UI's server. */
-
-import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { SOCKET_PROTOCOL } from "../protocol/terminal.js";
 
 export interface PageApi {
@@ -31,8 +29,12 @@ export interface LateFailure {
 }
 
 function parseErrorMessage(body: string): string {
-  // If the response is not JSON, its body is the error message.
-  return unlessThrows(() => (JSON.parse(body) as { message?: string }).message) ?? body;
+  try {
+    return (JSON.parse(body) as { message?: string }).message ?? body;
+  } catch {
+    // The response is not JSON, so use its body as the error message.
+    return body;
+  }
 }
 
 async function* readLines(response: Response): AsyncGenerator<string> {

@@ -48,7 +48,7 @@ export const endpointHostname = (pod: Pod, service: Service): string | undefined
  * Resolves a Service's target port to a port number of the pod. Returns undefined if the pod has no port with the
  * target's name. Source: FindPort.
  */
-export function findPort(pod: Pod, port: ServicePort): number | undefined {
+function findPort(pod: Pod, port: ServicePort): number | undefined {
   const target = port.targetPort ?? port.port;
   if (typeof target === "number") return target;
   const sidecars = (pod.spec?.initContainers ?? []).filter((container) => container.restartPolicy === "Always");
