@@ -2,15 +2,17 @@
 import { existsSync } from "node:fs";
 import { cp, glob, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { gunzipSync } from "node:zlib";
 import { apiVersionOf } from "../../api/kinds/kind.js";
 import { getBuiltInKinds } from "../../api/kinds/releases/kinds.js";
 import type { Release } from "../../api/kinds/releases/types.js";
 import { decodeText } from "../../api/kinds/text.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { commandLine } from "../../client/explanations/commands.js";
 import { splitDocuments } from "../../cluster/manifests/documents.js";
 import { readableEntries } from "../../host/files/readable-entries.js";
 import { objectsIn, parseYaml } from "./manifests.js";
-import { DEAD_PROXY, runProgram } from "./programs.js";
+import { runProgram } from "./programs.js";
 import { type RevisionTree, shown } from "./trees.js";
 import {
   type DefinedObject,
@@ -82,10 +84,20 @@ async function borrowDependencies(folder: string, lender: string): Promise<void>
   }
 }
 
-/** Helm would fetch such a schema, even from a port or a file of this machine. */
+/** Matches a reference to another schema, and an escaped letter or `$`, which could hide one. */
+const OTHER_SCHEMA =
+  /"\$\w*ref"\s*:\s*"[^#"]|"\$schema"\s*:\s*"(?!https?:\/\/json-schema\.org\/)|\\u00(24|[4-7])|\.tgz\0/i;
+/** Helm has the same limit for an unpacked chart. */
+const MAX_ARCHIVE_BYTES = 100 * 1024 * 1024;
+
+/** Helm would fetch such a schema, even from a port or a file of this machine. A tar archive has its files as plain text. */
 async function refersToOtherSchemas(folder: string): Promise<boolean> {
-  for await (const file of glob("**/values.schema.json", { cwd: folder }))
-    if (/"\$ref"\s*:\s*"\w+:/.test(await readFile(path.join(folder, file), "utf8"))) return true;
+  for await (const file of glob(["**/values.schema.json", "**/*.tgz"], { cwd: folder })) {
+    const bytes = await readOptional(folder, file);
+    const unpack = () => gunzipSync(bytes, { maxOutputLength: MAX_ARCHIVE_BYTES });
+    const text = (file.endsWith(".tgz") ? unlessThrows(unpack) : bytes)?.toString("latin1");
+    if (text === undefined || OTHER_SCHEMA.test(text)) return true;
+  }
   return false;
 }
 
@@ -149,13 +161,10 @@ export async function renderChart(
   const kinds = getBuiltInKinds(kubernetes).map((kind) => `${apiVersionOf(kind)}/${kind.kind}`);
   const templateFlags = [`--kube-version=${kubernetes.version}`, `--api-versions=${kinds}`];
   if (!flags.includes("--skip-crds")) templateFlags.push("--include-crds");
-  const template = () => runProgram(scratch, ["helm", "template", ...templateFlags, ...flags, "--", release, folder]);
-  let result = await template();
-  // The schema of a packed dependency was not searched.
-  if (result.error.includes(DEAD_PROXY) && flags.push(SKIP_SCHEMA)) result = await template();
+  const result = await runProgram(scratch, ["helm", "template", ...templateFlags, ...flags, "--", release, folder]);
   if (!result.isSuccess) throw explainFailure(result.error, source, rendering);
   if (flags.includes(SKIP_SCHEMA) && !options.helmFlags.includes(SKIP_SCHEMA))
-    notes.notChecked.push({ what: "the schema of the values, which refers to a URL" });
+    notes.notChecked.push({ what: "the schema of the values, which may refer to a URL" });
 
   const objects: DefinedObject[] = [];
   const [, ...parts] = result.output.toString().split(/^# Source: [^/\n]+\/(.*?)\r?$/m);

@@ -93,7 +93,9 @@ export const findMentioned = (text: string, objects: readonly DefinedObject[]): 
  * and mask the values of Secrets.
  */
 export function withoutRepetitions(refusals: readonly FileFinding[], found: readonly FileFinding[]): FileFinding[] {
-  const causes = found.filter(({ severity, code }) => severity === "error" && /^(RefusedUpdate|Failed)$/.test(code));
+  const causes = found.filter(
+    ({ severity, code }) => severity === "error" && /^(RefusedUpdate|Failed|HelmTestFailed)$/.test(code),
+  );
   const explained = new Set(causes.map(({ object }) => keyOfObject(object)));
   const isOfHelm = ({ code }: Finding): boolean => code === "HelmReleaseFailed";
   const isRefused = causes.some(({ code }) => code === "RefusedUpdate");

@@ -1,18 +1,21 @@
 /** Renders a kustomization in a copy, which has only the files that it names. */
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { parse } from "yaml";
 import { decodeText } from "../../api/kinds/text.js";
 import { isRecord } from "../../api/machinery/exact.js";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { splitDocuments } from "../../cluster/manifests/documents.js";
 import { objectsIn, parseYaml } from "./manifests.js";
 import { runProgram } from "./programs.js";
-import { type RevisionTree, shown } from "./trees.js";
+import { isBelow, type RevisionTree, shown } from "./trees.js";
 import { type DefinedObject, NoVerdictError, RenderError, type RenderNotes } from "./types.js";
 
 export const KUSTOMIZATION_FILES = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
-const PLUGIN_FIELDS = /^(generators|transformers|validators)$/;
+const PLUGIN_FIELDS = /^(generators|transformers|validators)$/i;
+/** kustomize ignores the case of a field. */
 const PATH_FIELDS =
-  /^(resources|bases|components|crds|configurations|patches|patchesStrategicMerge|paths?|files|envs?|generators|transformers|validators|\w+FilePath)$/;
+  /^(resources|bases|components|crds|configurations|patches|patchesStrategicMerge|paths?|files|envs?|generators|transformers|validators|\w+FilePath)$/i;
 /** kustomize downloads a file with such a name, or clones a repository. */
 const REMOTE = /^(\w+:\/\/|git::|[\w.-]+@[\w.-]+:|github\.com[/:])/i;
 const ORIGIN = "config.kubernetes.io/origin";
@@ -42,9 +45,11 @@ export async function readKustomization(tree: RevisionTree, folder: string): Pro
 export function listPaths(value: unknown, field = ""): [field: string, name: string][] {
   if (Array.isArray(value)) return value.flatMap((item) => listPaths(item, field));
   if (isRecord(value)) return Object.entries(value).flatMap(([key, item]) => listPaths(item, key));
-  if (typeof value !== "string" || !PATH_FIELDS.test(field) || value.includes("\n")) return [];
+  if (typeof value !== "string" || !PATH_FIELDS.test(field)) return [];
+  // The settings of a transformer can stand in place of their file.
+  if (/\n|^\s*\{/.test(value)) return PLUGIN_FIELDS.test(field) ? listPaths(unlessThrows(() => parse(value))) : [];
   // A generator's file can have a key before it.
-  return [[field, field === "files" ? value.replace(/^[^=]*=/, "") : value]];
+  return [[field, /^files$/i.test(field) ? value.replace(/^[^=]*=/, "") : value]];
 }
 
 const RENDER_YOURSELF = "Render it yourself, and pipe the result into mockube check -";
@@ -62,16 +67,22 @@ export async function renderKustomization(
   async function copyEntry(folder: string, [field, name]: [string, string]): Promise<boolean> {
     if (REMOTE.test(name)) throw new NoVerdictError(`${name} would have to be downloaded. ${RENDER_YOURSELF}`);
     const file = path.resolve(folder, name);
+    if (!isBelow(path.resolve(copyOf(folder), name), target))
+      throw new RenderError(`${name} leads outside the repository`, shown(folder));
     if (!(await tree.contains(file))) return true;
     if ((await tree.typeOf(file)) === "folder") return copyKustomization(file).then(() => true);
     await tree.copy(file, copyOf(file));
-    const settings = PLUGIN_FIELDS.test(field) ? await readDocuments(tree, file) : [];
+    // The settings of a transformer can also be the resources of another kustomization.
+    const isSettings =
+      PLUGIN_FIELDS.test(field) || (/^resources$/i.test(field) && (await readFile(copyOf(file))).includes("builtin"));
+    const settings = isSettings ? await readDocuments(tree, file) : [];
     if (settings.some((document) => isRecord(document) && document.kind === "ksops")) {
       notes.notChecked.push({ what: "the Secrets that ksops decrypts", file: shown(file) });
       return false;
     }
-    for (const [inner, other] of listPaths(settings))
-      if (!PLUGIN_FIELDS.test(inner)) await copyEntry(folder, [inner, other]);
+    const builtIn = settings.filter((document) => isRecord(document) && document.apiVersion === "builtin");
+    for (const [inner, other] of listPaths(builtIn))
+      if (!PLUGIN_FIELDS.test(inner) && inner !== field) await copyEntry(folder, [inner, other]);
     return true;
   }
 

@@ -6,8 +6,8 @@ import { pointToKubeconfig } from "../../client/kubeconfig/variables.js";
 import { withWatchdog } from "../../runtimes/local/watchdog.js";
 import { NoVerdictError } from "./types.js";
 
-/** Nothing listens on port 0, so a program that honours this proxy cannot fetch a URL of its input. */
-export const DEAD_PROXY = "127.0.0.1:0";
+/** Nothing listens on port 0, so this proxy stops any download that was overlooked. Go uses no proxy for loopback. */
+const DEAD_PROXY = "127.0.0.1:0";
 
 export interface ProgramResult {
   readonly isSuccess: boolean;

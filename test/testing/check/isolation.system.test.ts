@@ -1,12 +1,13 @@
 /** A path may come from a stranger's pull request. */
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { deployment, job, manifest, script } from "../../diagnosis/support.js";
 import { hasTool } from "../../support/tools.js";
-import { chart, createProject, withClaim } from "./support.js";
+import { CHART_FILE, chart, createProject, withClaim } from "./support.js";
 
 /** Stands for any server of the machine, and counts its connections. */
 async function listen() {
@@ -64,6 +65,7 @@ describe.runIf(hasTool("kubectl") && hasTool("helm") && process.platform !== "wi
       sideEffects: "None",
       admissionReviewVersions: ["v1"],
     };
+    const transformer = { apiVersion: "builtin", kind: "PatchTransformer", metadata: { name: "patch" }, path: url };
     const project = createProject({
       ...chart([
         manifest("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", "check", { webhooks: [webhook] }),
@@ -72,11 +74,22 @@ describe.runIf(hasTool("kubectl") && hasTool("helm") && process.platform !== "wi
       ]),
       "chart/values.schema.json": JSON.stringify({ $ref: url }),
       "remote/kustomization.yaml": { resources: [`${url}app.yaml`] },
+      "capitals/kustomization.yaml": { Resources: [`${url}app.yaml`] },
+      "inline/kustomization.yaml": { transformers: [JSON.stringify(transformer)] },
+      "nested/kustomization.yaml": { transformers: ["settings"] },
+      "nested/settings/kustomization.yaml": { resources: ["patch.yaml"] },
+      "nested/settings/patch.yaml": transformer,
+      ...chart(deployment(), "packed"),
+      "db/Chart.yaml": { ...CHART_FILE, name: "db" },
+      "db/values.schema.json": JSON.stringify({ $ref: url }),
     });
-    const { stdout } = await project.check("chart remote");
-    expect(stdout).toContain("the schema of the values, which refers to a URL");
+    mkdirSync(path.join(project.folder, "packed/charts"));
+    execFileSync("tar", ["-czf", "packed/charts/db-1.0.0.tgz", "db"], { cwd: project.folder });
+    const { stdout } = await project.check("chart remote capitals inline nested packed");
+    expect(stdout).toMatch(/^passed: packed/m);
+    expect(stdout).toContain("the schema of the values, which may refer to a URL");
     expect(stdout).toMatch(/^no verdict: chart: the webhook "check.example.com" is outside the cluster/m);
-    expect(stdout).toMatch(/^no verdict: remote: .* would have to be downloaded/m);
+    expect(stdout.match(/^no verdict: .* would have to be downloaded/gm)).toHaveLength(4);
     expect(server.connections).toBe(0);
   });
 
@@ -88,11 +101,12 @@ describe.runIf(hasTool("kubectl") && hasTool("helm") && process.platform !== "wi
       "../user/key": "TOP_SECRET",
       "../user/base/kustomization.yaml": { configMapGenerator: [{ name: "TOP_SECRET" }] },
     }).commitAndChange({});
+    project.write({ "far/kustomization.yaml": { resources: [`${"../".repeat(40)}${project.home}/base`] } });
     symlinkSync(path.join(project.home, "key"), path.join(project.folder, "chart/key"));
-    const { stdout, stderr } = await project.check("chart up file");
+    const { stdout, stderr } = await project.check("chart up file far");
     expect(stdout + stderr).not.toContain("TOP_SECRET");
     expect(stdout).toContain("a link that leads outside the repository, or nowhere (chart/key)");
-    expect(stdout).not.toMatch(/^passed: (up|file)/m);
+    expect(stdout).not.toMatch(/^passed: (up|file|far)/m);
   });
 
   it("runs no plugin of kustomize", async () => {
