@@ -156,7 +156,7 @@ Examples:
     )
     .action(async (paths: string[], flags: CheckFlags) => {
       validate(flags);
-      if (paths.length === 0) return checkCluster(flags, command);
+      if (paths.length === 0) return checkRunningCluster(flags, command);
       const { runPathCheck } = await import("./check-paths.js");
       return runPathCheck(paths, {
         ...flags,
@@ -209,7 +209,7 @@ function validate(flags: CheckFlags): void {
   }
 }
 
-async function checkCluster(flags: CheckFlags, command: Command): Promise<void> {
+async function checkRunningCluster(flags: CheckFlags, command: Command): Promise<void> {
   const kubeconfigs = resolveKubeconfig(command, flags);
   const api = await connect(kubeconfigs);
   const kubeconfig = await kubeconfigParameter(api, kubeconfigs);

@@ -27,9 +27,9 @@ export interface Installer {
   readonly file: string;
 }
 
-export const REPLACE_ANNOTATION = "mockube.dev/replace";
+const REPLACE_ANNOTATION = "mockube.dev/replace";
 /** How long controllers and hooks get to create an object, before it gets a stand-in. */
-export const CREATION_MS = 5000;
+const CREATION_MS = 5000;
 /** A finished Job outlasts one step whatever its TTL, so that Helm sees it succeed. */
 const HOOK_STEP_MS = SHORTEST_STOP_MS - 50;
 const POLL_MS = 10;

@@ -78,7 +78,7 @@ function namesIn(item: DefinedObject, revision: RenderedRevision): NamedNeed[] {
 }
 
 /** The API server reports an object that is malformed. */
-export const listNamed = (revision: RenderedRevision): NamedNeed[] =>
+const listNamed = (revision: RenderedRevision): NamedNeed[] =>
   revision.objects.flatMap((item) => unlessThrows(() => namesIn(item, revision)) ?? []);
 
 const mentions = ({ object }: DefinedObject, name: string): boolean =>

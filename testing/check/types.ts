@@ -65,7 +65,7 @@ export interface ClusterNeed {
   readonly isNew?: boolean | undefined;
 }
 
-export interface UncheckedPart {
+interface UncheckedPart {
   readonly what: string;
   readonly file?: string;
 }
