@@ -103,10 +103,7 @@ export class Kernel implements ContainerMachine, TaskKernel {
     this.clusterState = "stopping";
   }
 
-  /**
-   * Starts a process, as a child if `from` is a task. Throws EAGAIN at the process limit, and otherwise the same errors
-   * as `Process.run`.
-   */
+  /** Starts a process, as a child if `from` is a task. Throws as `Process.run` does, or EAGAIN at the process limit. */
   start(start: ProcessStart, from: ProcessSource): Task {
     if (this.tasks.size >= MAX_PROCESSES) throw new SystemError("EAGAIN");
     // In a copy, a program that starts again gives its daemon the PID that it had in the origin.

@@ -14,7 +14,7 @@ import type { KernelOptions } from "./options.js";
 import type { ProcessTable } from "./process-table.js";
 import { BRIEF_STEPS, STEP_COSTS } from "./scheduling/work-budget.js";
 
-interface SocketOwner {
+interface SocketsKernel {
   readonly name: ContainerName | undefined;
   readonly tasks: ProcessTable;
   readonly freezer: ContainerFreezer;
@@ -38,13 +38,13 @@ export class ContainerSockets {
   private lowestPort = 0;
   private listenCount = 0;
   /** The outgoing connections that are open or pending, and were requested while the cluster was stopping. */
-  private countSinceStop = 0;
+  private connectionsSinceStop = 0;
 
   constructor(
     private readonly options: Pick<KernelOptions, "network" | "work" | "turns">,
-    private readonly owner: SocketOwner,
+    private readonly kernel: SocketsKernel,
   ) {
-    this.podNetwork = catchListenerErrors(options.network, (error) => owner.onCallbackError(error));
+    this.podNetwork = catchListenerErrors(options.network, (error) => kernel.onCallbackError(error));
     this.network = {
       ...this.podNetwork,
       listen: (...args) => this.listen(...args),
@@ -62,7 +62,7 @@ export class ContainerSockets {
   }
 
   get hasConnectionsSinceStop(): boolean {
-    return this.countSinceStop > 0;
+    return this.connectionsSinceStop > 0;
   }
 
   /** Whether the container has an incoming connection, or has worked long on an outgoing one. A loop of requests has neither. */
@@ -77,7 +77,7 @@ export class ContainerSockets {
   /** Counts the servers' ports, apart from those that `kubectl exec` may hold. No copy of the container has those. */
   countOwnPorts(): number {
     const isOwn = (use: PortUse): boolean =>
-      use === "server" || (use === "serverBesideClient" && !this.owner.tasks.findClientProcess());
+      use === "server" || (use === "serverBesideClient" && !this.kernel.tasks.findClientProcess());
     return [...this.ports.values()].filter(isOwn).length;
   }
 
@@ -89,13 +89,13 @@ export class ContainerSockets {
     for (const close of this.ports.keys()) close();
     this.ports.clear();
     // Requests that a frozen server has not read must not reach its listeners now.
-    if (this.owner.freezer.isFrozen) for (const connection of this.connections.list()) connection.destroy();
+    if (this.kernel.freezer.isFrozen) for (const connection of this.connections.list()) connection.destroy();
     this.connections.closeAll();
   }
 
   private listen(...[port, accept, hosts]: Parameters<NetworkStack["listen"]>): () => void {
     const { work } = this.options;
-    const { name, freezer, tasks } = this.owner;
+    const { name, freezer, tasks } = this.kernel;
     if (port !== "others") this.assertMayBind(port);
     // An asynchronous `accept` returns a promise, whose rejection `catchListenerErrors` must get.
     const onConnection = (connection: Duplex): unknown => {
@@ -112,33 +112,33 @@ export class ContainerSockets {
 
   private bind(...[port, onMessage]: Parameters<NetworkStack["bind"]>): Datagrams {
     const { work } = this.options;
-    const { owner } = this;
+    const { kernel } = this;
     this.assertMayBind(port);
     work.wakeUpCount++;
     const socket = this.podNetwork.bind(port, (message, from) => {
       work.wakeUpCount++;
-      if (!owner.freezer.isFrozen) return onMessage(message, from);
-      const deliver = () => (owner.tasks.size > 0 ? onMessage(message, from) : undefined);
-      owner.freezer.holdDatagram(() => callCatching(deliver, (error) => owner.onCallbackError(error)));
+      if (!kernel.freezer.isFrozen) return onMessage(message, from);
+      const deliver = () => (kernel.tasks.size > 0 ? onMessage(message, from) : undefined);
+      kernel.freezer.holdDatagram(() => callCatching(deliver, (error) => kernel.onCallbackError(error)));
     });
     return { ...socket, close: this.trackPort(socket.close, port > 0 ? this.serverUse : "ephemeral") };
   }
 
   private async connect(address: string, port: number): Promise<Duplex> {
     const { work, turns } = this.options;
-    const { owner } = this;
-    const wasRunning = owner.tasks.size > 0;
+    const { kernel } = this;
+    const wasRunning = kernel.tasks.size > 0;
     countWork(STEP_COSTS.connection);
     // A module can connect without reporting it.
-    if (owner.isMetered) owner.effects.recordConnection();
+    if (kernel.isMetered) kernel.effects.recordConnection();
     turns.chargeClient(work);
     if (!isLoopback(address) && address !== this.podNetwork.address) work.wakeUpCount++;
     const connecting = this.podNetwork.connect(address, port);
-    if (owner.isClusterStopping) this.countUntilClosed(connecting);
+    if (kernel.isClusterStopping) this.countUntilClosed(connecting);
     const connection = this.connections.track(setOwner(await connecting, work));
     this.stepsAtConnect.set(connection, work.totalSteps);
     // The container exited while the connection was being opened.
-    if (wasRunning && owner.tasks.size === 0) connection.destroy();
+    if (wasRunning && kernel.tasks.size === 0) connection.destroy();
     return connection;
   }
 
@@ -147,7 +147,7 @@ export class ContainerSockets {
   }
 
   private get serverUse(): PortUse {
-    return this.owner.tasks.findClientProcess() ? "serverBesideClient" : "server";
+    return this.kernel.tasks.findClientProcess() ? "serverBesideClient" : "server";
   }
 
   /** Returns the function with which the program closes the port. */
@@ -160,8 +160,8 @@ export class ContainerSockets {
   }
 
   private countUntilClosed(connecting: Promise<Duplex>): void {
-    const onClosed = (): void => void this.countSinceStop--;
-    this.countSinceStop++;
+    const onClosed = (): void => void this.connectionsSinceStop--;
+    this.connectionsSinceStop++;
     void connecting.then(
       (connection) => (connection.destroyed ? onClosed() : connection.once("close", onClosed)),
       onClosed,

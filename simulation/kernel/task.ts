@@ -65,8 +65,9 @@ const startEventOf = (causes: ProcessCauses): CommandEvent => ({
 });
 
 /**
- * A simulated process: it runs a program, and implements the system calls that `Process` documents. When it exits,
- * its pending waits reject with ProcessEnded.
+ * A simulated process: it runs a program, and implements the system calls that `Process` documents. It reports those
+ * calls to four observers: `causes` (why it failed), `trace` (whether its result is unknown), `checkpoint` (how a copy
+ * continues it) and `spin` (whether it only spins).
  */
 export class Task implements Process, Child {
   readonly pid: number;
@@ -96,14 +97,15 @@ export class Task implements Process, Child {
   /** The bytes that the program has reported with `allocate`. */
   allocatedBytes = 0;
   /** Holds the wake-ups, timers and signals of the process while it is frozen. */
-  private frozen: Backlog | undefined;
+  private backlog: Backlog | undefined;
   private resolveExited!: (code: number) => void;
   private hasExited = false;
+  /** False while the process is blocked in `wait`. Only a metered container is told, through `onBusyChange`. */
   private isBusy = true;
   /** All loops of the process share one pause, so that none of them overtakes another. */
   private pause: Promise<void> | undefined;
   private execCount = 0;
-  /** Whether the process is a container's command, a probe or a hook. */
+  /** Whether the runtime started the process, as it does a container's command, a probe, a hook or an `exec`. */
   readonly isCommand: boolean;
   /** Run at exit, to cancel pending waits, timers and save hooks. */
   private readonly exitCleanups = new Set<() => void>();
@@ -116,7 +118,7 @@ export class Task implements Process, Child {
     this.pid = pid;
     this.parent = parent?.pid ?? 0;
     this.group = group;
-    this.frozen = parent?.frozen;
+    this.backlog = parent?.backlog;
     // The child ignores what its parent ignores, until it sets a handler.
     for (const signal of parent?.ignoredSignals() ?? []) this.signalActions.set(signal, "ignore");
     this.args = args;
@@ -195,18 +197,19 @@ export class Task implements Process, Child {
     const fire = (): void => {
       if (this.exitCleanups.delete(cancel)) this.runCallback(run);
     };
-    const cancelTimer = this.kernel.timers.schedule(() => deliverThrough(this.frozen, fire), ms);
+    const cancelTimer = this.kernel.timers.schedule(() => deliverThrough(this.backlog, fire), ms);
     this.exitCleanups.add(cancel);
     return cancel;
   }
 
   turn(): Promise<void> | undefined {
     if (this.hasExited) throw new ProcessEnded();
-    if (this.frozen?.isHeld) return this.wait((done) => done());
+    if (this.backlog?.isHeld) return this.wait((done) => done());
     this.pause ??= this.yieldIfDue();
     return this.pause && markHandled(this.pause);
   }
 
+  /** A paused process goes on by itself, so the pause counts as the container's pending work until it ends. */
   private yieldIfDue(): Promise<void> | undefined {
     const { work, turns: timeSlicer } = this.kernel.options;
     const { isSpinning } = this.spin;
@@ -220,7 +223,7 @@ export class Task implements Process, Child {
       if (this.exitCleanups.delete(endPause)) endPause();
       this.pause = undefined;
       this.assertRunning();
-      return this.frozen?.isHeld ? this.turn() : undefined;
+      return this.backlog?.isHeld ? this.turn() : undefined;
     });
   }
 
@@ -336,8 +339,8 @@ export class Task implements Process, Child {
   }
 
   signal(signal: Signal): void {
-    if (this.frozen?.isHeld && signal !== "KILL") {
-      this.frozen.add(() => this.signal(signal));
+    if (this.backlog?.isHeld && signal !== "KILL") {
+      this.backlog.add(() => this.signal(signal));
       return;
     }
     // KILL and STOP cannot be handled or ignored. PID 1 is not terminated by a signal that it does not handle.
@@ -359,7 +362,7 @@ export class Task implements Process, Child {
   }
 
   freeze(backlog: Backlog): void {
-    this.frozen = backlog;
+    this.backlog = backlog;
   }
 
   // Exits and failures
@@ -473,9 +476,10 @@ export class Task implements Process, Child {
     if (typeof data === "string") this.trace?.onOutput(data, fd === 2);
     const all = typeof data === "string" ? Buffer.from(data) : data;
     countWork(all.length);
-    const bytes = this.checkpoint?.transfer?.onWrite(fd, all) ?? all;
-    if (bytes.length === 0 && all.length > 0) return;
-    const isReaderOpen = await this.wait<boolean>((done) => this.writeTo(sink, bytes, done));
+    // A program that starts again in a copy drops the output that its origin has already delivered.
+    const unwritten = this.checkpoint?.transfer?.onWrite(fd, all) ?? all;
+    if (unwritten.length === 0 && all.length > 0) return;
+    const isReaderOpen = await this.wait<boolean>((done) => this.writeTo(sink, unwritten, done));
     if (isReaderOpen) return;
     this.signal("PIPE");
     this.assertRunning();
@@ -497,7 +501,7 @@ export class Task implements Process, Child {
 
   /**
    * Blocks the process until `startWait` calls back, which it may do synchronously. `startWait` can return a function
-   * that cancels the wait.
+   * that cancels the wait. A result is held back while the process is frozen, and an exit rejects with ProcessEnded.
    */
   private wait<T>(
     // biome-ignore lint/suspicious/noConfusingVoidType: a wait that cannot be cancelled returns nothing
@@ -512,21 +516,20 @@ export class Task implements Process, Child {
         void markHandled(waiting);
         reject(new ProcessEnded());
       };
-      const once =
+      const onceThawed =
         <V>(settle: (value: V) => void) =>
         (value: V): void => {
           if (isSettled) return;
-          if (this.frozen?.isHeld) {
-            this.frozen.add(() => once(settle)(value));
+          if (this.backlog?.isHeld) {
+            this.backlog.add(() => onceThawed(settle)(value));
             return;
           }
           isSettled = true;
-          // Mark the process as busy again only if it had blocked. After a synchronous result, `cancelOnExit` was never
-          // registered.
+          // After a synchronous result, the process has not blocked, and `cancelOnExit` was never registered.
           if (this.exitCleanups.delete(cancelOnExit)) this.setBusy(true);
           settle(value);
         };
-      const cancel = startWait(once(resolve), once(reject));
+      const cancel = startWait(onceThawed(resolve), onceThawed(reject));
       if (isSettled) return;
       this.exitCleanups.add(cancelOnExit);
       this.setBusy(false);

@@ -39,10 +39,16 @@ type ProgressState =
 
 const STARTS_AGAIN: ProgressState = { phase: "startsAgain" };
 
-/** A server starts again with its data and its settings, so what it has done is not done twice. */
+/**
+ * A process begins as a `command`. It becomes a `script` when a shell begins one in it, and a `server` when it keeps a
+ * setting. A server starts again with its data and its settings, so what it has done is not done twice.
+ */
 type RunningKind = "script" | "server" | "command";
 
-/** An effect is a changed file or an opened connection. Those of a child that has exited count as its parent's. */
+/**
+ * An effect is a changed file or an opened connection. Starting this process again repeats only those `sinceLaunch`.
+ * A parent that runs it again repeats those `beforeRelaunch` too, so both count as the parent's once it has exited.
+ */
 type EffectsState = "none" | "beforeRelaunch" | "sinceLaunch";
 
 interface ProcessOrigin {
@@ -105,7 +111,7 @@ export class ProcessCheckpoint {
     return { progress: progress as T, references };
   }
 
-  /** Says that the progress now covers all that the program has read and written, and begins a new transfer. */
+  /** Says that the progress covers all that the program has read and written, so that a copy repeats none of it. */
   commit(): void {
     this.currentTransfer = new CommandTransfer();
   }
@@ -115,7 +121,7 @@ export class ProcessCheckpoint {
     this.currentTransfer = undefined;
   }
 
-  /** Called when a script begins, and when it execs. Built-in programs that exec each other start again from the first. */
+  /** Moves the point from which a copy starts, when a script begins or execs. Another program's exec leaves it. */
   relaunch(launch: ProgramLaunch, kind: "script" | "command"): void {
     this.currentLaunch = launch;
     this.runningKind = kind;

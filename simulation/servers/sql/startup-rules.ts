@@ -31,7 +31,7 @@ export interface StartupRule {
   /** Default: every product that uses the table. */
   readonly product?: SqlDialect["product"];
   readonly stages: readonly StartupStage[];
-  /** Set if mockube 1.11.0 started a server that breaks this rule. */
+  /** Set if mockube 1.11.0 started a server that breaks this rule. It only warns if `predatesSettingRules`. */
   readonly isSettingRule?: true;
   /** Returns the real image's error message if the configuration breaks this rule. */
   check(startup: SqlStartup): string | false | undefined;
@@ -84,8 +84,7 @@ export async function passesStartupRules(
   startup: SqlStartup,
 ): Promise<boolean> {
   const { process, dialect, folder } = startup;
-  // For a directory from an earlier mockube release, check the rules of every stage, because its setup was never
-  // checked. The errors are only logged as warnings.
+  // An older directory's setup was never checked, so the server's start also warns of `setup` and `firstLogin` rules.
   const onlyWarns = predatesStartupRules(process.files, folder);
   const isDue = ({ stages }: StartupRule): boolean =>
     stages.includes(stage) || (onlyWarns && stage === "server" && !stages.includes("entrypoint"));

@@ -110,8 +110,9 @@ export function forkSubshell(
 export async function substituteCommand(shell: Shell, list: CommandList): Promise<string> {
   const { journal } = shell;
   const { position } = journal;
-  const output = journal.begin<string>();
-  if (output !== undefined) return output;
+  // In a copy, the journal has the origin's result, or else its running child and the output that it has read so far.
+  const originResult = journal.begin<string>();
+  if (originResult !== undefined) return originResult;
   const { children, descriptors, output: chunks } = journal.call(() => startSubstitution(shell, list));
   const [child] = children;
   const reader = descriptors.get(0) as Descriptor;

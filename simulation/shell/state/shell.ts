@@ -1,4 +1,7 @@
-/** The state of a running shell, and how it reports errors. A subshell gets a copy of that state. */
+/**
+ * The state of a running shell, and how it reports errors. A subshell inherits what the constructor copies, and a
+ * fork or a snapshot what ../interpreter/continuation.ts saves, so consider both for a new field.
+ */
 import { SystemError } from "../../errors.js";
 import type { Child } from "../../kernel/child.js";
 import type { Process, ProcessStart } from "../../kernel/program.js";
@@ -47,13 +50,11 @@ export class Shell {
   isInteractive = false;
   /** Set in an interactive shell and its subshells, whose errors have no line number. */
   isInInteractiveSession = false;
-  /** The text of the running command line. */
   currentCommandText = "";
   /** What bash's syntax errors call the running code if it does not come from a file: `-c` or `eval`. */
   inlineSourceName: string | undefined;
   /** The file that is being sourced with `.`. Bash includes it in error messages. */
   sourcedFileName: string | undefined;
-  /** Whether a sourced file is running. */
   isSourcing = false;
   /** The exit status of the last command (`$?`). */
   status = 0;
@@ -63,7 +64,6 @@ export class Shell {
   readonly pid: number;
   line = 0;
   pendingJump: ControlTransfer | undefined;
-  /** How many loops surround the running command. */
   loopDepth = 0;
   functionDepth = 0;
   /** The call stack, innermost function first. In bash it also includes sourced files and the script. */
@@ -80,9 +80,7 @@ export class Shell {
   currentBuiltin: string | undefined;
   /** The current nesting depth of functions, sourced files and `eval`. */
   depth = 0;
-  /** Set while a DEBUG or RETURN trap is running. */
   isInDebugOrReturnTrap = false;
-  /** The command history of an interactive shell. */
   history: CommandHistory | undefined;
   /** The tab completion rules, by command name. */
   readonly completions: Map<string, CompletionRule>;
@@ -237,9 +235,7 @@ export class Shell {
     return this.journal.call(() => new Resources([start()])).children[0];
   }
 
-  /**
-   * Starts a child process. Throws SystemError if the program no longer exists, and ShellError at the process limit.
-   */
+  /** Starts a child. Throws SystemError if the program no longer exists, and ShellError at the process limit. */
   start(start: ProcessStart): Child {
     try {
       return this.process.run(start);
@@ -257,7 +253,5 @@ export class Shell {
   }
 }
 
-/**
- * `args[0]` is the command's name. Returns the exit status. A ShellError ends the script, and a SystemError is printed.
- */
+/** `args[0]` is its name. Returns the exit status. A ShellError ends the script, and a SystemError is printed. */
 export type ShellBuiltin = (shell: Shell, args: readonly string[]) => number | Promise<number>;
