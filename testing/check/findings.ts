@@ -1,7 +1,7 @@
 /** Turns the findings of a cluster into those of a path: with files, and judged against the old revision. Pure. */
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { FindingCode } from "../../diagnosis/findings/codes.js";
-import { type Finding, keyOfObject } from "../../diagnosis/findings/finding.js";
+import { type Finding, keyOfObject, NOT_RUN } from "../../diagnosis/findings/finding.js";
 import type { DefinedObject, FileFinding } from "./types.js";
 
 export type FilePlace = Pick<FileFinding, "file" | "line">;
@@ -101,7 +101,10 @@ export function withoutRepetitions(refusals: readonly FileFinding[], found: read
   const isRefused = causes.some(({ code }) => code === "RefusedUpdate");
   const isRepeated = (finding: Finding): boolean =>
     isOfHelm(finding) ? isRefused || found.some(isOfHelm) : explained.has(keyOfObject(finding.object));
-  return [...refusals.filter((each) => !isRepeated(each)), ...found.filter((each) => !(isRefused && isOfHelm(each)))];
+  // The objects of a refused upgrade no longer fit each other, which is no mistake of its own.
+  const isEffect = (each: Finding): boolean =>
+    isOfHelm(each) || !(each.severity === "error" || each.isAboutFiles || each.code === NOT_RUN);
+  return [...refusals.filter((each) => !isRepeated(each)), ...found.filter((each) => !(isRefused && isEffect(each)))];
 }
 
 /** The same problem has the same identity at every step, although the names of pods, counts and times change. */

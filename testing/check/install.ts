@@ -95,9 +95,10 @@ function explainRefusals(
   return error.split(/\n(?=Error|error|The |resource mapping|unable to|\[)/).map((text) => {
     const item = items[Number(/object-(\d+)\.json/.exec(text)?.[1])] ?? findMentioned(text, items);
     const message = text
+      .replace(/resource mapping not found .*?(?=no matches)|\nensure CRDs are installed first/g, "")
       .replace(/error when applying patch:.*?\nfor: /s, "")
       .replace(
-        /^(Error from server( \(\w+\))?|error): |( from |error (when \w+|validating) )?"[^"]*object-\d+\.json":? ?/g,
+        /^(Error from server( \(\w+\))?|error): |(error (when \w+|validating) )?"[^"]*object-\d+\.json":? ?/g,
         "",
       );
     return createFinding(

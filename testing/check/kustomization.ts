@@ -110,12 +110,13 @@ export async function renderKustomization(
   const { isSuccess, output, error } = await runProgram(scratch, ["kubectl", "kustomize", copyOf(root)]);
   if (!isSuccess) {
     const message = error
-      .replace(/^error: /i, "")
+      .replace(/^error: |^E\d{4} .*? err="(.*)"$/is, (_, logged = "") => logged.replaceAll('\\"', '"'))
       .replaceAll(copyOf(process.cwd()) + path.sep, "")
       .replaceAll(target, "");
     // Files with secrets are usually ignored by Git.
-    const needsMore = /plugin|security; file|\.env\b|(env source files|file sources):/.test(message);
-    if (needsMore) throw new NoVerdictError(`kustomize: ${message}. ${RENDER_YOURSELF}`);
+    if (/(env source files|file sources):.*no such file/.test(message))
+      throw new NoVerdictError(`kustomize: ${message}\nCreate that file. Its values need not be the real ones`);
+    if (/plugin|security; file/.test(message)) throw new NoVerdictError(`kustomize: ${message}. ${RENDER_YOURSELF}`);
     throw new RenderError(`kustomize: ${message}`, shown(own?.file ?? root));
   }
 

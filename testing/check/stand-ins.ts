@@ -1,7 +1,7 @@
 /** Supplies a path's cluster with stand-ins for what the path only names. */
 import { groupOf } from "../../api/kinds/kind.js";
 import { PERSISTENT_VOLUME_CLAIMS, type PersistentVolumeClaim, type Pod } from "../../client/api.js";
-import { ignoreErrors, isInvalid, isNotFound } from "../../client/errors.js";
+import { ignoreErrors, isInvalid } from "../../client/errors.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { configReferences } from "../../client/helpers/config-references.js";
 import type { Cluster } from "../../cluster/cluster.js";
@@ -14,6 +14,9 @@ import type { ClusterNeed, DefinedObject, RenderedRevision } from "./types.js";
 
 /** A controller, a hook or a StatefulSet may yet create these, so they are supplied only if that has not happened. */
 const MAY_BE_CREATED = /^(Secret|ConfigMap|PersistentVolumeClaim)$/;
+/** mockube's platform may have these, whereas a cluster that gets them from the path does not. */
+const PLATFORM_OBJECT =
+  /^(APIService|StorageClass|CSIDriver|IngressClass|GatewayClass)\/|\/system:aggregated-metrics-reader$/;
 const SIZE = { storage: "1Gi" };
 const ISSUER = { apiVersion: "cert-manager.io/v1", spec: { selfSigned: {} } };
 
@@ -95,16 +98,19 @@ export class StandIns {
       cluster.informers
         .informer(PERSISTENT_VOLUME_CLAIMS)
         .handle({ add: (claim) => void this.supplyVolume(cluster, claim as PersistentVolumeClaim).catch(() => {}) });
+    const former = this.revision ? indexOf(this.revision) : new Map();
     this.revision = revision;
     this.needs = listNeeds(revision);
     for (const [key, item] of indexOf(revision)) {
-      const standIn = this.supplied.get(key);
+      const isPlatforms = PLATFORM_OBJECT.test(key) && !former.has(key);
+      const standIn = isPlatforms ? nameOf(item, revision) : this.supplied.get(key);
       this.supplied.delete(key);
       if (item.hasInventedValues) this.invented.add(key);
       else if (this.invented.delete(key)) this.formerlyInvented.add(key);
       // Helm adopts these two, whose deletion would take objects or data along.
       if (!standIn || /^(Namespace|PersistentVolumeClaim)$/.test(standIn.kind)) continue;
-      await cluster.delete(formatObject(standIn), { namespace: standIn.namespace }).catch(ignoreErrors(isNotFound));
+      // The platform may lack the object, or its kind.
+      await cluster.delete(formatObject(standIn), { namespace: standIn.namespace }).catch(() => {});
     }
     // Helm installs the folder crds only once.
     await this.supplyCrds(

@@ -88,7 +88,7 @@ describe.runIf(hasTool("kubectl"))("the needs of a path", () => {
   it("do not include an unknown version of a built-in group", async () => {
     const project = createProject({ "app.yaml": [service(), { ...deployment(), apiVersion: "extensions/v1beta1" }] });
     const { code, stdout } = await project.check("app.yaml");
-    expect(stdout).toMatch(/^error: app.yaml: deployment\/shop: .*extensions\/v1beta1/m);
+    expect(stdout).toMatch(/^error: app.yaml: deployment\/shop: no matches for kind .*extensions\/v1beta1/m);
     expect(code).toBe(1);
   });
 

@@ -156,6 +156,27 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a chart", ()
     expect(failed.code).toBe(1);
   });
 
+  it("lets a chart bring what mockube's platform has too", async () => {
+    const spec = {
+      group: "metrics.k8s.io",
+      version: "v1beta1",
+      service: { name: "shop", namespace: "default", port: 80 },
+    };
+    const priorities = { groupPriorityMinimum: 100, versionPriority: 100, insecureSkipTLSVerify: true };
+    const { code, stdout } = await createProject(
+      chart([
+        deployment({ ports: [{ containerPort: 80 }] }),
+        service(),
+        manifest("apiregistration.k8s.io/v1", "APIService", "v1beta1.metrics.k8s.io", {
+          spec: { ...spec, ...priorities },
+        }),
+        manifest("rbac.authorization.k8s.io/v1", "ClusterRole", "system:aggregated-metrics-reader"),
+        manifest("storage.k8s.io/v1", "StorageClass", "standard", { provisioner: "rancher.io/local-path" }),
+      ]),
+    ).check("chart");
+    expect(code, stdout).toBe(0);
+  });
+
   it("lets Helm skip an invalid schema and outdated CRDs", async () => {
     const crd = manifest("apiextensions.k8s.io/v1beta1", "CustomResourceDefinition", "shops.example.com");
     const project = createProject({
@@ -223,6 +244,26 @@ describe.runIf(hasTool("kubectl"))("the check of kustomizations and manifests", 
       expect.stringMatching(/new\/app.yaml: .*podManagementPolicy.*RefusedUpdate/),
     ]);
     expect(code).toBe(1);
+  });
+
+  it("reports only the refusal if an upgrade is applied in part", async () => {
+    const labelled = (objects: object) => JSON.parse(JSON.stringify(objects).replaceAll('"app"', '"name"'));
+    const project = createProject({
+      "old/app.yaml": [deployment(), service()],
+      "new/app.yaml": labelled([deployment(), service()]),
+    });
+    const { stdout } = await project.check("new --against old");
+    expect(stdout.match(/\[\w+\]$/gm)).toEqual(["[RefusedUpdate]"]);
+  });
+
+  it("asks for a generator's file that is missing, and passes with it", async () => {
+    const project = createProject({ "kustomization.yaml": { secretGenerator: [{ name: "keys", envs: [".env"] }] } });
+    expect(await project.check(".")).toMatchObject({
+      code: 2,
+      stdout: expect.stringMatching(/kustomize: loading .*\.env.*\n {2}Create that file/),
+    });
+    project.write({ ".env": "TOKEN=any\n" });
+    expect(await project.check(".")).toMatchObject({ code: 0 });
   });
 
   it("only installs a path that is new", async () => {
