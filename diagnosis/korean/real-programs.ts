@@ -22,6 +22,7 @@ export const REAL_PROGRAMS: Readonly<Record<string, string>> = {
   "a resumed pod starts after the pods that were ready when its init containers ended":
     "재개되는 파드는 초기화 컨테이너가 끝났을 때 준비되어 있던 파드보다 나중에 시작됩니다",
   "each is ready, or has had a minute to become so": "각 파드가 준비되거나 1분이 지나면",
+  "its command line is: {0}": "실행되는 명령줄: {0}",
   "the image's entry point did not run": "이미지의 엔트리포인트는 실행되지 않았습니다",
   "it is mapped to a local program, but no container has started with it since then":
     "로컬 프로그램에 매핑되어 있지만 그 뒤로 이 이미지로 시작된 컨테이너가 없습니다",

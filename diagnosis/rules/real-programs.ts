@@ -1,7 +1,10 @@
 /** Says which containers run something real in place of a simulated program. */
 
+import { shorten } from "../../api/machinery/shorten.js";
+import type { Pod } from "../../client/api.js";
 import { inEnglish, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { RealRun } from "../../kubelet/pod/real-runtime.js";
+import { maskSecrets } from "../containers/secret-masking.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import type { RawFinding } from "../findings/finding.js";
 import { podsOf } from "../objects/workloads.js";
@@ -21,11 +24,21 @@ function describeRealRun({ ignoredFields, isPrivileged, sysctls }: RealRun): Phr
   return facts;
 }
 
+const MAX_COMMAND_LENGTH = 300;
+
+function describeCommandLine({ informers }: CheckContext, pod: Pod, words: readonly string[] = []): Phrase[] {
+  const quoted = words
+    .map((word) => maskSecrets(informers, pod, word))
+    .map((word) => (/^\S+$/.test(word) ? word : JSON.stringify(word)));
+  return words.length > 0 ? [say`its command line is: ${shorten(quoted.join(" "), MAX_COMMAND_LENGTH)}`] : [];
+}
+
 function describeProgram(
   context: CheckContext,
-  uid: string,
+  pod: Pod,
   name: string,
 ): Pick<RawFinding, "message" | "facts" | "isRealImage"> | undefined {
+  const { uid = "" } = pod.metadata;
   const realRun = context.realRunOf(uid, name);
   if (realRun) {
     return {
@@ -37,11 +50,10 @@ function describeProgram(
   const standIn = context.standInOf(uid, name);
   if (!standIn?.mapping) return undefined;
   const { image, command, network } = standIn.mapping;
-  // The arguments are left out, because they may have a password.
   const [program = "mockube run"] = command;
   return {
     message: say`container ${name} is a local process, because image ${image} is mapped to ${program} (network: ${network})`,
-    facts: [say`the image's entry point did not run`],
+    facts: [...describeCommandLine(context, pod, standIn.commandLine), say`the image's entry point did not run`],
   };
 }
 
@@ -58,9 +70,10 @@ const checkSysctls = (realRun: RealRun | undefined, object: RawFinding["object"]
 
 export const checkRealPrograms: CheckRule = (context, subject) => {
   const findings = new Map<string, RawFinding>();
-  for (const { metadata, spec } of podsOf(context.informers, subject)) {
+  for (const pod of podsOf(context.informers, subject)) {
+    const { metadata, spec } = pod;
     for (const { name } of [...(spec.initContainers ?? []), ...spec.containers]) {
-      const description = describeProgram(context, metadata.uid ?? "", name);
+      const description = describeProgram(context, pod, name);
       if (!description) continue;
       for (const finding of checkSysctls(context.realRunOf(metadata.uid ?? "", name), subject.ref))
         findings.set(inEnglish(finding.message), finding);

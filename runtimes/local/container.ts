@@ -20,6 +20,8 @@ export interface RunContainerState {
   readonly process: Process;
   /** Set if the container's image is mapped. */
   readonly image?: StandInImage;
+  /** Receives the command line of the process that serves the container, as reports show it. */
+  onCommandLine?(words: readonly string[]): void;
 }
 
 export const toRunFiles = (files: readonly VolumeFile[]): RunFile[] =>

@@ -8,7 +8,7 @@ import type { Duplex } from "node:stream";
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import type { ProcessSample } from "../../simulation/container/index.js";
 import { hasVolumeIn } from "../common/copy-pauses.js";
-import type { FromProcess, ProcessExit, RequestedPort, RunContainer, ToProcess } from "./messages.js";
+import type { FromProcess, ProcessExit, RequestedPort, RunContainer, ShownCommand, ToProcess } from "./messages.js";
 
 /** How long the cluster waits for a launcher, which its user may have suspended with Ctrl-Z. */
 export const LAUNCHER_TIMEOUT_MS = 10_000;
@@ -22,7 +22,7 @@ export async function waitForLauncher(work: Promise<unknown>): Promise<boolean> 
 
 /** The callbacks with which a container serves its local process. */
 export interface ProcessHandlers {
-  onStarted(): void;
+  onStarted(shown: ShownCommand | undefined): void;
   onListening(ports: readonly number[]): void;
   onSampled(sample: ProcessSample | undefined): void;
   onOutput(stream: "stdout" | "stderr", bytes: Buffer): void;
@@ -180,7 +180,7 @@ export class LauncherLink {
         void this.answerDnsQuery(message.start, message.id, Buffer.from(message.message, "base64"));
         break;
       case "started":
-        handlers?.onStarted();
+        handlers?.onStarted(message.shown);
         break;
       case "listening":
         handlers?.onListening(message.ports);

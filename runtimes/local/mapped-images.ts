@@ -103,8 +103,11 @@ export class MappedImages {
   standInFor(pod: Pod, container: Container): StandIn | undefined {
     const mapped = this.find(container.image ?? "");
     if (!mapped) return undefined;
+    const onCommandLine = (words: readonly string[]): void => {
+      standIn.commandLine = words;
+    };
     const standIn: StandIn = (config, image) => (process) =>
-      this.serve(mapped, { pod, container, config, process, image });
+      this.serve(mapped, { pod, container, config, process, image, onCommandLine });
     mapped.isUsed = true;
     // On the host's network, only declared ports are watched.
     const isWatched = mapped.network === "pod" || referencedPorts(container).length > 0;

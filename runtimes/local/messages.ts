@@ -66,6 +66,13 @@ export interface RunContainer {
   readonly watchesPorts?: boolean;
 }
 
+/** A process's command line for reports. The launcher sees the container's words with the values of Secrets in them. */
+export interface ShownCommand {
+  readonly start: readonly string[];
+  /** How many of the last words of the container's `command` and `args` follow. */
+  readonly containerWords: number;
+}
+
 export interface ProcessExit {
   readonly code: number;
   /** Why the process could not start. */
@@ -116,7 +123,7 @@ export type ToProcess =
 
 /** Messages from the launcher to the cluster. */
 export type FromProcess =
-  | { readonly type: "started"; readonly start: number }
+  | { readonly type: "started"; readonly start: number; readonly shown?: ShownCommand | undefined }
   | { readonly type: "listening"; readonly start: number; readonly ports: readonly number[] }
   /** `sample` is absent until the process runs. */
   | { readonly type: "sampled"; readonly start: number; readonly sample?: ProcessSample | undefined }

@@ -47,7 +47,8 @@ interface ProcessOwner {
   readonly earlyOutput: ["stdout" | "stderr", Buffer][];
   earlyOutputBytes: number;
   sentSiblingPorts?: string;
-  hasStarted?: boolean;
+  /** Set once the process has started. */
+  commandLine?: readonly string[];
   listeningPorts?: readonly number[];
   /** The ports that have accepted a connection, which may be before the launcher reports them. */
   readonly reachedPorts: Set<number>;
@@ -72,6 +73,11 @@ const stopSignalOf = ({ image }: RunMember): Signal => image?.stopSignal ?? "TER
 
 const writeLog = ({ process }: RunMember, stream: "stdout" | "stderr", bytes: Buffer): void =>
   void process[stream].write(bytes).catch(() => {});
+
+function reportLaunch(member: RunMember, commandLine: readonly string[]): void {
+  member.onCommandLine?.(commandLine);
+  member.config.onLaunched?.();
+}
 
 function writeTerminationMessage({ process, config }: RunMember, message: string): void {
   const { terminationMessagePath } = config;
@@ -129,7 +135,7 @@ export class SharedProcess {
     this.timer ??= setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
     this.stopOutdatedOwner(member);
     this.chooseOwner();
-    if (this.owner?.hasStarted && !this.owner.isReplaced) config.onLaunched?.();
+    if (this.owner?.commandLine && !this.owner.isReplaced) reportLaunch(member, this.owner.commandLine);
     if (this.owner && !this.owner.isReplaced) for (const chunk of this.owner.earlyOutput) writeLog(member, ...chunk);
     try {
       return await process.until(ended);
@@ -200,9 +206,11 @@ export class SharedProcess {
         if (owner) handle(owner, ...args);
       };
     return {
-      onStarted: whileOwned((owner) => {
-        owner.hasStarted = true;
-        if (!owner.isReplaced) for (const { config } of this.members) config.onLaunched?.();
+      onStarted: whileOwned((owner, shown) => {
+        const { command = [], args = [] } = member.container;
+        const words = [...command, ...args];
+        owner.commandLine = shown ? [...shown.start, ...words.slice(words.length - shown.containerWords)] : [];
+        if (!owner.isReplaced) for (const each of this.members) reportLaunch(each, owner.commandLine);
       }),
       onListening: whileOwned((owner, ports) => {
         const hasNewPort = ports.some((port) => !owner.listeningPorts?.includes(port));

@@ -183,6 +183,8 @@ export interface StandIn {
   /** Set if the program stands for the process of a mapped image. It must call `ContainerConfig.onLaunched`. */
   readonly isMappedImage?: boolean;
   readonly mapping?: MappingSummary;
+  /** What a mapped image's process runs, once it has started. Variables are not expanded. */
+  commandLine?: readonly string[];
   /** False while the process is known to have no TCP port. */
   mayListen?(): boolean;
 }

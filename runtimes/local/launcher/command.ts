@@ -2,12 +2,15 @@
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
 import type { RunContainer } from "../messages.js";
-import { suppliesCode } from "./interpreters.js";
+import { findCode, suppliesCode } from "./interpreters.js";
 import { findSingleCommand } from "./single-command.js";
 
 /** The program that a container runs, followed by `args`. */
-type CommandPlan = { readonly args: readonly string[] } & (
-  | { readonly source: "mapping" }
+type CommandPlan = {
+  readonly args: readonly string[];
+} & /** `namesProgram` is set if the container starts with the name of the mapping's program. */
+(
+  | { readonly source: "mapping"; readonly namesProgram?: true }
   /** A file at this path in the container. */
   | { readonly source: "volume"; readonly program: string }
   /** This machine's program of this name. */
@@ -34,7 +37,7 @@ export function planCommand(
   const file = path.posix.resolve(image?.workingDir ?? "/", program);
   const isInVolume = program.includes("/") && isMounted(mounts, file);
   const isMappedProgram = !isInVolume && !program.startsWith("-") && name === path.basename(mappedProgram);
-  if (isMappedProgram) return { source: "mapping", args: rest };
+  if (isMappedProgram) return { source: "mapping", namesProgram: true, args: rest };
   if (command.length === 0 && !image?.startsWithProgram) return { source: "mapping", args };
   if (isInVolume) return { source: "volume", program: file, args: rest };
   return INSTALLED_PROGRAM.test(program)
@@ -42,11 +45,15 @@ export function planCommand(
     : { source: "mapping", args: rest };
 }
 
-/** Whether a plan runs only code that the user chose with `usersCommand`, and so may work on the user's files. */
+/**
+ * Whether a plan runs only code that the user chose with `usersCommand`, and so may work on the user's files.
+ * `namesOtherScript` judges the arguments with which a shell starts the user's program.
+ */
 export function isUsersCommand(
   plan: CommandPlan,
   usersCommand: readonly string[],
   { mounts, image, env }: Pick<RunContainer, "mounts" | "image" | "env">,
+  namesOtherScript: (args: readonly string[]) => boolean = () => false,
 ): boolean {
   const isInVolume = (file: string): boolean => isMounted(mounts, path.posix.resolve(image?.workingDir ?? "/", file));
   const sources = { isInVolume, hasStdin: image?.hasStdin ?? false };
@@ -55,11 +62,24 @@ export function isUsersCommand(
 
   const [program, ...args] = findSingleCommand(plan.program, plan.args, env) ?? [];
   if (program === undefined || (program.includes("/") && isInVolume(program))) return false;
-  if (path.posix.basename(program) !== path.basename(usersCommand[0])) return false;
+  if (path.posix.basename(program) !== path.basename(usersCommand[0]) || namesOtherScript(args)) return false;
   // With a wrapper such as `env` as the program, the script's arguments could be any command.
   if (WRAPPER.test(path.posix.basename(program))) {
     const repeatsUsersCommand = usersCommand.slice(1).every((word, i) => word === args[i]);
     return repeatsUsersCommand && !suppliesCode(usersCommand, args.slice(usersCommand.length - 1), sources);
   }
   return !suppliesCode([program], args, sources);
+}
+
+/** Prepares the user's command for reports, which often end up in CI logs, by hiding what may be a password. */
+export function maskUsersCommand(words: readonly string[]): string[] {
+  const code = findCode(words);
+  return words.map((word, i) => {
+    if (i === 0) return path.basename(word);
+    if (/^(--[\w-]*|-\w)$/.test(word)) return word;
+    const isValue = /^-[^=]+$/.test(words[i - 1]);
+    const isScript = i === code?.index && !code.isInline;
+    if (/^[\w./\\-]+$/.test(word) && !word.startsWith("-") && (isScript || !isValue)) return word;
+    return `${/^(--[\w-]+=|-\w)/.exec(word)?.[0] ?? ""}***`;
+  });
 }

@@ -1,13 +1,14 @@
 /** Describes the process of a container whose image is mapped to a local program. */
 
+import { realpathSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
 import { withoutGuardVariables } from "../../../client/kubeconfig/guards.js";
 import { UserError } from "../../../host/user-error.js";
 import { refuseCrlfScript } from "../../common/files.js";
 import { findProgram } from "../../common/tools.js";
-import { DATA_VARIABLES, type RunImage } from "../messages.js";
-import { isUsersCommand, planCommand } from "./command.js";
+import { DATA_VARIABLES, type RunImage, type ShownCommand } from "../messages.js";
+import { isUsersCommand, maskUsersCommand, planCommand } from "./command.js";
 import type { LocalDescription, LocalStart } from "./description.js";
 import {
   imageFolder,
@@ -16,6 +17,7 @@ import {
   viewForManifestCommand,
   viewForUsersCommand,
 } from "./machine-view.js";
+import { findNamedScript } from "./own-script.js";
 import { describePodContext, isInVolume, rewriteVolumePaths, volumeFile } from "./pod-context.js";
 import { describePrivateFiles } from "./private-files.js";
 
@@ -33,7 +35,32 @@ function viewForMappedCommand(start: LocalStart, image: RunImage): MachineView {
   return { ...view, workingDir: workingDir.path, files: [...view.files, ...workingDir.files] };
 }
 
-function chooseCommand(start: LocalStart, image: RunImage): { readonly argv: string[]; readonly view: MachineView } {
+interface ChosenCommand {
+  readonly argv: string[];
+  readonly view: MachineView;
+  readonly shown: ShownCommand;
+}
+
+/** Runs the mapping's program with the container's arguments, one of which names a script of the project. */
+function chooseProjectScript(
+  start: LocalStart,
+  image: RunImage,
+  args: readonly string[],
+  { index, file }: { readonly index: number; readonly file: string },
+): ChosenCommand {
+  const [program] = start.argv;
+  const view = viewForManifestCommand(start, image, program);
+  const script = view.worksInProject
+    ? `./${file}`
+    : view.paths.reach(path.join(realpathSync(start.settings.cwd), file));
+  return {
+    view,
+    argv: [view.paths.reach(program), ...args.with(index, script)],
+    shown: { start: [path.basename(program)], containerWords: args.length },
+  };
+}
+
+function chooseCommand(start: LocalStart, image: RunImage): ChosenCommand {
   const { container, settings, volumes } = start;
   const [mappedProgram] = start.argv;
   const plan = planCommand(
@@ -41,18 +68,30 @@ function chooseCommand(start: LocalStart, image: RunImage): { readonly argv: str
     settings.args === false ? { ...container, command: [], args: [] } : container,
   );
   const args = plan.args.map((word) => rewriteVolumePaths(start, word, { mayBeScript: true }));
+  const namesOtherScript = (words: readonly string[]): boolean =>
+    (findNamedScript(start, image, words)?.place ?? "mapping") !== "mapping";
   const viewFor = (program: string): MachineView =>
-    isUsersCommand(plan, start.argv, container)
+    isUsersCommand(plan, start.argv, container, namesOtherScript)
       ? viewForMappedCommand(start, image)
       : viewForManifestCommand(start, image, program);
   if (plan.source === "mapping") {
+    const script = plan.namesProgram ? findNamedScript(start, image, plan.args) : undefined;
+    if (script?.place === "project") return chooseProjectScript(start, image, args, script);
+    if (script?.place === "outside")
+      throw new UserError(
+        `the container's script ${plan.args[script.index]} leads outside ${settings.cwd}. Set cwd to a folder that contains it. To run only your own command, set args to false (--no-args)`,
+      );
     const view = viewFor(mappedProgram);
-    return { view, argv: [...reachUsersCommand(start, view), ...args] };
+    // The user's command already names the mapping's own script.
+    const rest = script?.place === "mapping" ? args.slice(script.index + 1) : args;
+    const shown = { start: maskUsersCommand(start.argv), containerWords: rest.length };
+    return { view, shown, argv: [...reachUsersCommand(start, view), ...rest] };
   }
+  const shown = { start: [], containerWords: args.length + 1 };
   if (plan.source === "volume") {
     for (const volume of volumes.filter((candidate) => isWithin(plan.program, candidate.path)))
       refuseCrlfScript(path.join(volume.source, plan.program.slice(volume.path.length)), plan.program);
-    return { view: viewFor(mappedProgram), argv: [volumeFile(start, plan.program), ...args] };
+    return { view: viewFor(mappedProgram), shown, argv: [volumeFile(start, plan.program), ...args] };
   }
   const program = findProgram(plan.program, searchPathFor(start));
   if (!program)
@@ -60,11 +99,11 @@ function chooseCommand(start: LocalStart, image: RunImage): { readonly argv: str
       `the container runs ${plan.program}, which is neither next to ${mappedProgram} nor on the PATH. If your program stands for it, name it ${plan.program}, or pass --no-args (args: false)`,
     );
   const view = viewFor(program);
-  return { view, argv: [view.paths.reach(program), ...args] };
+  return { view, shown, argv: [view.paths.reach(program), ...args] };
 }
 
 export function describeMapping(start: LocalStart, image: RunImage): LocalDescription {
-  const { argv, view } = chooseCommand(start, image);
+  const { argv, view, shown } = chooseCommand(start, image);
   const hostEnv = view.paths.reachInVariables({ ...withoutGuardVariables(process.env), PATH: searchPathFor(start) });
   // controller-runtime looks for its certificates below the temporary folder, which must be the container's.
   if (start.hasMounts) delete hostEnv.TMPDIR;
@@ -84,6 +123,7 @@ export function describeMapping(start: LocalStart, image: RunImage): LocalDescri
   const parts = [view, describePrivateFiles(start.folder, image), ...dataFolders, pod];
   return {
     argv,
+    shown,
     env: pod.env,
     workingDir: view.workingDir,
     stdin: image.hasStdin ? "pipe" : "ignore",

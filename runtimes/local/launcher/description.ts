@@ -2,7 +2,7 @@
 import type { MountAccess, PlannedMount, ProcessDescription } from "../../common/description.js";
 import type { UserIds } from "../../common/user-ids.js";
 import type { ImageMapping } from "../mapping.js";
-import type { RunContainer } from "../messages.js";
+import type { RunContainer, ShownCommand } from "../messages.js";
 
 export interface RunSettings extends Omit<ImageMapping, "image"> {
   readonly cwd: string;
@@ -27,6 +27,8 @@ export interface LocalDescription extends ProcessDescription {
   readonly needsFreePorts: boolean;
   /** The real paths of the user's folders whose new files must outlive the process. */
   readonly keptFolders?: readonly string[] | undefined;
+  /** Set for a mapped image. */
+  readonly shown?: ShownCommand;
   readonly notice?: string | undefined;
 }
 

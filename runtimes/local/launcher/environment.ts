@@ -30,7 +30,7 @@ import { type ClusterNetworkAccess, connectToMachine, openPodNetwork, type PodNe
 import { MAX_LISTED_WRITES } from "./private-writes.js";
 import { type OutputHandler, startProcess, type UserProcess } from "./process.js";
 
-export interface RunEnvironment {
+export interface RunEnvironment extends Pick<LocalDescription, "shown"> {
   start(onOutput: OutputHandler): Promise<UserProcess>;
   readonly network: Omit<PodNetwork, "close"> | undefined;
   /** Connects to the process at a port of the pod; undefined if it does not listen there. */
@@ -158,6 +158,7 @@ async function carryOut(
   return {
     start: (onOutput) => startProcess(launch, onOutput),
     network,
+    shown: description.shown,
     async connect(requested) {
       const mappedPort = settings.ports?.[requested.port];
       const port = mappedPort ?? requested.port;

@@ -119,10 +119,10 @@ export class ProcessLauncher {
       outsidePause: (task) => this.outsidePause(container, task),
       prepare: () => prepareRunEnvironment(container, { ...this.settings, warn }, cluster),
       warn,
-      onStart() {
+      onStart(shown) {
         observer?.onStart(container);
         // Only the container of a mapped image waits for its process to start.
-        if (container.image) void transport.send({ type: "started", start });
+        if (container.image) void transport.send({ type: "started", start, shown });
       },
       onListening: (ports) => void transport.send({ type: "listening", start, ports }),
       onOutput(stream, bytes) {

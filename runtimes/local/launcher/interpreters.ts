@@ -46,6 +46,25 @@ function listCodePaths(word: string, { loader }: Interpreter): string[] {
   return value && loader?.test(option) ? value.split(":") : [];
 }
 
+/** Interpreters have too many options to list which take a value, so a word after an option may be such a value. */
+function isScript(word: string, previous: string, { loader, main }: Interpreter): boolean {
+  if (word.startsWith("-") || loader?.test(previous)) return false;
+  return !/^-[^=]+$/.test(previous) || main?.test(previous) || SCRIPT_NAME.test(word);
+}
+
+/** Finds the word of a command that names an interpreter's script, or introduces its inline code. */
+export function findCode(words: readonly string[]): { readonly index: number; readonly isInline: boolean } | undefined {
+  const interpreters = words.map(findInterpreter);
+  const interpreter = interpreters.find(Boolean);
+  if (!interpreter) return undefined;
+  for (let index = interpreters.indexOf(interpreter) + 1; index < words.length && words[index] !== "-"; index++) {
+    const word = words[index];
+    if (interpreter.inline?.test(word)) return index < words.length - 1 ? { index, isInline: true } : undefined;
+    if (!SUBCOMMANDS.includes(word) && isScript(word, words[index - 1], interpreter)) return { index, isInline: false };
+  }
+  return undefined;
+}
+
 /**
  * Whether the manifest's words, which follow the user's, give an interpreter inline code, a volume's script or code on
  * standard input. Whatever follows the script is that script's own business: `node server.js -p 80` has no code.
@@ -59,7 +78,7 @@ export function suppliesCode(
   const interpreters = usersWords.map(findInterpreter);
   const interpreter = interpreters.find(Boolean);
   if (!interpreter) return false;
-  const { inline, loader, main, project } = interpreter;
+  const { inline, project } = interpreter;
   if (usersWords.some((word) => project?.test(word))) return false;
   const words = [...usersWords, ...manifestWords];
 
@@ -70,11 +89,7 @@ export function suppliesCode(
     if (word === "-") break;
     if (SUBCOMMANDS.includes(word)) continue;
     if (isFromManifest && listCodePaths(word, interpreter).some(isInVolume)) return true;
-    if (word.startsWith("-")) continue;
-    // Interpreters have too many options to list which take a value. If a word may be such a value, the search
-    // continues.
-    const mayBeValue = /^-[^=]+$/.test(previous) && !main?.test(previous) && !SCRIPT_NAME.test(word);
-    if (!mayBeValue && !loader?.test(previous)) return false;
+    if (isScript(word, previous, interpreter)) return false;
   }
   return hasStdin;
 }

@@ -5,7 +5,7 @@ import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
 import { createLimiter, type Limiter } from "../../../client/helpers/limiter.js";
 import type { ProcessSample } from "../../../simulation/container/index.js";
 import { listProcessIds, type ProcessRoots, sampleProcesses } from "../../common/process-tree.js";
-import type { ProcessExit, RequestedPort, RunContainer } from "../messages.js";
+import type { ProcessExit, RequestedPort, RunContainer, ShownCommand } from "../messages.js";
 import type { RunEnvironment } from "./environment.js";
 import type { OutputHandler, UserProcess } from "./process.js";
 
@@ -20,7 +20,7 @@ interface LaunchContext {
   prepare(): Promise<RunEnvironment>;
   warn(line: string): void;
   readonly onOutput: OutputHandler;
-  onStart(): void;
+  onStart(shown: ShownCommand | undefined): void;
   onListening(ports: readonly number[]): void;
   /** `error` is what kept the process from starting, or made mockube stop it. */
   onExit(exit: ProcessExit, error: Error | undefined): void;
@@ -71,7 +71,7 @@ export class Launch {
     await context.outsidePause(async () => {
       if (!environment || this.isKilled) return;
       this.process = await environment.start(context.onOutput);
-      context.onStart();
+      context.onStart(environment.shown);
       if (this.reportsPorts) this.pollPorts(PORT_POLL_MS.first);
     });
   }

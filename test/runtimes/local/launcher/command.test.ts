@@ -27,7 +27,7 @@ describe("the command line of a mapped image", () => {
       image,
       mounts: [{ path: "/conf", kind: "files", files: [] }],
     });
-    expect(Object.values(plan).flat().join(" ")).toBe(runs);
+    expect([plan.source, ...("program" in plan ? [plan.program] : []), ...plan.args].join(" ")).toBe(runs);
   });
 });
 
