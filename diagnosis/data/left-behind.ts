@@ -1,6 +1,7 @@
 /** The rule for lost data: what a running pod has had mounted writable, the pod that replaces it must find again. */
 
 import { isKind } from "../../api/kinds/conventions.js";
+import { isWithin } from "../../api/machinery/paths.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { PROVISIONED_BY } from "../../client/disks/disk-identity.js";
 import { isSameObject } from "../../client/explanations/journal.js";
@@ -19,7 +20,13 @@ import { timeOf } from "../objects/fields.js";
 import { findRemoval, isSameInstallation } from "../objects/helm-records.js";
 import { findBoundClaim, findClaim, findNamedVolume } from "../objects/volumes.js";
 import { type CheckSubject, podsOf, topWorkloadOf } from "../objects/workloads.js";
-import { listPodsUsing, type MountRecord, specDigestOf, type VolumeRecord } from "../records/volumes/records.js";
+import {
+  listPodsUsing,
+  type MountRecord,
+  programOf,
+  specDigestOf,
+  type VolumeRecord,
+} from "../records/volumes/records.js";
 import { configOfPod } from "../storage/forecast.js";
 import { type DataScope, listVolumeUsers, readStorageState, type StorageState } from "./scope.js";
 import { findSuccessor, type Succession, wasScaledDown } from "./successors.js";
@@ -193,6 +200,14 @@ function listOutlivingPods(scope: DataScope, { id, storage, old }: FormerView): 
 const wasInterim = ({ isReturn, volume, storage: { object } }: JudgedView, { context }: DataScope): unknown =>
   isReturn && volume.deletion && !wasDropped(volume) && object && !context.volumeFiles.hasFiles(object);
 
+/** Whether the same database has had the volume beside its data directory, as `DataNotOnClaim` reports. */
+function wasUnused({ outcome, old, pod, replacement }: JudgedView): unknown {
+  const container = pod?.spec.containers.find(({ name }) => name === old.container);
+  const directory = outcome === "hidden" && !old.dataDirectory && replacement?.dataDirectory;
+  const isSameDatabase = directory && container && programOf(container) === old.program;
+  return isSameDatabase && !isWithin(directory, old.path);
+}
+
 /** The first rule that applies decides. A rule without a fate reports nothing, and so does the end of the list. */
 const RULES: readonly Rule[] = [
   {
@@ -211,6 +226,7 @@ const RULES: readonly Rule[] = [
   { name: "the successor has the view", applies: ({ outcome }) => outcome === "kept" },
   { name: "the mount has moved back", applies: ({ outcome, isReturn }) => outcome === "moved" && isReturn },
   { name: "the mount has moved", applies: ({ outcome }) => outcome === "moved", fate: "moved" },
+  { name: "a database gets the claim that it has never used", applies: wasUnused },
   { name: "the program gets another folder", applies: ({ outcome }) => outcome === "hidden", fate: "hidden" },
   // From here on, the successor's container does not have the volume.
   { name: "the release was installed under another name", applies: isRenamed, fate: "stranded", mayBeDeliberate: true },

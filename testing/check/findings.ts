@@ -1,7 +1,10 @@
 /** Turns the findings of a cluster into those of a path: with files, and judged against the old revision. Pure. */
+
+import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { FindingCode } from "../../diagnosis/findings/codes.js";
 import { type Finding, keyOfObject, NOT_RUN } from "../../diagnosis/findings/finding.js";
+import { helmHooksOf } from "../../diagnosis/objects/workloads.js";
 import type { DefinedObject, FileFinding } from "./types.js";
 
 export type FilePlace = Pick<FileFinding, "file" | "line">;
@@ -76,8 +79,13 @@ function* possibleOwners({ kind, namespace, name }: NamedObject): Generator<Name
 export function createLocator(...indexes: readonly ReadonlyMap<string, DefinedObject>[]) {
   const defined = new Map(indexes.toReversed().flatMap((index) => [...index]));
   const find = (object: NamedObject) => defined.get(keyOfObject(object));
+  // The name of a hook often has a suffix that differs at each rendering.
+  const stemOf = (key: string): string => key.replace(/-[^-/]*$/, "");
+  const hooks = new Map(
+    [...defined].flatMap(([key, item]) => (helmHooksOf(item.object).length > 0 ? [[stemOf(key), item]] : [])),
+  );
   return (object: NamedObject): DefinedObject | undefined =>
-    find(object) ?? possibleOwners(object).map(find).find(Boolean);
+    find(object) ?? hooks.get(stemOf(keyOfObject(object))) ?? possibleOwners(object).map(find).find(Boolean);
 }
 
 /** Finds the object that an error of Helm or kubectl is about. */
@@ -100,11 +108,28 @@ export function withoutRepetitions(refusals: readonly FileFinding[], found: read
   const isOfHelm = ({ code }: Finding): boolean => code === "HelmReleaseFailed";
   const isRefused = causes.some(({ code }) => code === "RefusedUpdate");
   const isRepeated = (finding: Finding): boolean =>
-    isOfHelm(finding) ? isRefused || found.some(isOfHelm) : explained.has(keyOfObject(finding.object));
+    isOfHelm(finding)
+      ? isRefused || found.some(isOfHelm)
+      : explained.has(keyOfObject(finding.object)) || (finding.code === "Failed" && causes.length > 0);
   // The objects of a refused upgrade no longer fit each other, which is no mistake of its own.
   const isEffect = (each: Finding): boolean =>
     isOfHelm(each) || !(each.severity === "error" || each.isAboutFiles || each.code === NOT_RUN);
   return [...refusals.filter((each) => !isRepeated(each)), ...found.filter((each) => !(isRefused && isEffect(each)))];
+}
+
+/** Adds the advice that only a path's check has. */
+export function withPathAdvice(finding: FileFinding, kinds: readonly Kind[]): FileFinding {
+  const { code, message } = finding;
+  if (code === "RefusedUpdate") {
+    const hint = "if you will delete the object first, give it the annotation mockube.dev/replace with a new value";
+    return { ...finding, message: `${message.replace(/ from \S+ \(.* ago\)/, "")}\n${hint}` };
+  }
+  const [, name] = /no matches for kind "(\w+)"/.exec(message) ?? [];
+  const served = kinds.find(({ kind }) => kind === name);
+  const fix = served && `use the apiVersion ${apiVersionOf(served)}, and the fields of that version`;
+  return fix
+    ? { ...finding, message: message.replace("\nensure CRDs are installed first", ""), fix, hasFix: true }
+    : finding;
 }
 
 /** The same problem has the same identity at every step, although the names of pods, counts and times change. */

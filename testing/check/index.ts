@@ -36,6 +36,12 @@ interface RevisionSource {
   readonly units: readonly CheckUnit[];
 }
 
+/** What the old revision can borrow from the new one. */
+interface Successor {
+  readonly tree: RevisionTree;
+  readonly chart: RenderedChart | undefined;
+}
+
 const STANDARD_INPUT = "-";
 
 const emptyNotes = (): RenderNotes => ({ findings: [], needs: [], notChecked: [] });
@@ -53,14 +59,17 @@ async function render(
   tree: RevisionTree,
   unit: CheckUnit,
   notes: RenderNotes,
-  successor?: RenderedChart,
+  successor?: Successor,
 ): Promise<RenderedRevision> {
   const { scratch, options } = run;
   const { namespace = "default", cluster } = options;
   const place = { scratch, target: run.nextFolder(), notes };
   if (unit.type === "chart") {
     const kubernetes = getRelease(cluster.kubernetesVersion, cluster.featureGates);
-    return { namespace, ...(await renderChart(tree, unit.path, { ...place, options, kubernetes, successor })) };
+    return {
+      namespace,
+      ...(await renderChart(tree, unit.path, { ...place, options, kubernetes, successor: successor?.chart })),
+    };
   }
   const readFiles = async (files: readonly string[]) => {
     const contents = unit.path === STANDARD_INPUT ? [await buffer(process.stdin)] : await tree.read(files);
@@ -72,7 +81,7 @@ async function render(
   };
   const objects = await (unit.type === "manifests"
     ? readFiles(unit.files)
-    : renderKustomization(tree, unit.path, place));
+    : renderKustomization(tree, unit.path, { ...place, lender: successor?.tree }));
   return { namespace, objects: objects.map((item) => fillInValues(item, notes)) };
 }
 
@@ -81,7 +90,7 @@ async function renderOld(
   run: PathRun,
   { tree, units }: RevisionSource,
   unit: CheckUnit,
-  current: RenderedRevision,
+  successor: Successor,
 ): Promise<RenderedRevision | undefined> {
   // Manifests that become a kustomization keep their objects, whereas Helm does not adopt them.
   const candidates = units.filter(
@@ -90,7 +99,7 @@ async function renderOld(
   if (candidates.length === 0) return undefined;
   try {
     const notes = emptyNotes();
-    const old = await render(run, tree, candidates[0], notes, current.chart);
+    const old = await render(run, tree, candidates[0], notes, successor);
     const [problem] = notes.findings;
     if (problem) throw new RenderError(`${problem.file}: ${problem.message}`, problem.file);
     return old.objects.length > 0 ? old : undefined;
@@ -113,7 +122,7 @@ async function checkUnit(
   try {
     options.onProgress(`${report.path}: rendering …`);
     const current = await render(run, tree, unit, report);
-    const old = against && (await renderOld(run, against, unit, current));
+    const old = against && (await renderOld(run, against, unit, { tree, chart: current.chart }));
     if (against && !old) report.steps.push(`new since ${options.against}`);
     if (current.objects.length > 0) await rehearse(current, old, { scratch, options, report });
     const hasContent = current.objects.some((item) => item.object.kind !== "Namespace" && !isCustom(item));

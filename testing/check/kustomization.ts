@@ -52,12 +52,20 @@ export function listPaths(value: unknown, field = ""): [field: string, name: str
   return [[field, /^files$/i.test(field) ? value.replace(/^[^=]*=/, "") : value]];
 }
 
+interface KustomizationRendering {
+  readonly scratch: string;
+  readonly target: string;
+  readonly notes: RenderNotes;
+  /** The new revision, if this is the old one. It lends the files of generators, which Git often ignores. */
+  readonly lender?: RevisionTree | undefined;
+}
+
 const RENDER_YOURSELF = "Render it yourself, and pipe the result into mockube check -";
 
 export async function renderKustomization(
   tree: RevisionTree,
   root: string,
-  { scratch, target, notes }: { readonly scratch: string; readonly target: string; readonly notes: RenderNotes },
+  { scratch, target, notes, lender }: KustomizationRendering,
 ): Promise<DefinedObject[]> {
   const { root: drive } = path.parse(root);
   const copyOf = (file: string): string => path.join(target, path.relative(drive, file));
@@ -69,9 +77,17 @@ export async function renderKustomization(
     const file = path.resolve(folder, name);
     if (!isBelow(path.resolve(copyOf(folder), name), target))
       throw new RenderError(`${name} leads outside the repository`, shown(folder));
-    if (!(await tree.contains(file))) return true;
+    if (!(await tree.contains(file))) {
+      if (/^(envs?|files)$/i.test(field) && (await lender?.contains(file))) await lender?.copy(file, copyOf(file));
+      return true;
+    }
     if ((await tree.typeOf(file)) === "folder") return copyKustomization(file).then(() => true);
     await tree.copy(file, copyOf(file));
+    return copySettings(folder, field, file);
+  }
+
+  /** Copies the files that a transformer or a generator names, if `file` has its settings. */
+  async function copySettings(folder: string, field: string, file: string): Promise<boolean> {
     // The settings of a transformer can also be the resources of another kustomization.
     const isSettings =
       PLUGIN_FIELDS.test(field) || (/^resources$/i.test(field) && (await readFile(copyOf(file))).includes("builtin"));

@@ -110,6 +110,18 @@ export function listNeeds(revision: RenderedRevision): NamedNeed[] {
   });
 }
 
+export function listExpansionNeeds(revision: RenderedRevision, old: RenderedRevision): ClusterNeed[] {
+  const former = indexOf(old);
+  const sizeOf = (item: DefinedObject) => claimsOf(item)[0].resources?.requests?.storage;
+  return [...indexOf(revision)].flatMap(([key, item]) => {
+    const before = item.object.kind === "PersistentVolumeClaim" && former.get(key);
+    const name = `that lets claim ${item.object.metadata.name} grow`;
+    return before && sizeOf(before) !== sizeOf(item)
+      ? { kind: "StorageClass", name, file: item.file, isNew: true }
+      : [];
+  });
+}
+
 /** Returns a function that says how the input contradicts a need, if it does. */
 export function createContradictionFinder(revision: RenderedRevision, old: RenderedRevision | undefined) {
   const used = new Set(listNamed(revision).map(keyOfObject));

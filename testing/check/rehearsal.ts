@@ -1,5 +1,7 @@
 /** Rehearses one unit in a temporary cluster: installs the old revision, upgrades it, restarts the pods, and checks each step. */
 import { groupOf } from "../../api/kinds/kind.js";
+import { getRelease } from "../../api/kinds/releases/index.js";
+import { getBuiltInKinds } from "../../api/kinds/releases/kinds.js";
 import { PODS } from "../../client/api.js";
 import { manualClock } from "../../client/clock/clock.js";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
@@ -20,12 +22,14 @@ import {
   raiseSeverity,
   withoutCommands,
   withoutRepetitions,
+  withPathAdvice,
 } from "./findings.js";
 import { type Installer, install, listReplaced, runHelm } from "./install.js";
 import {
   createContradictionFinder,
   indexOf,
   isCustom,
+  listExpansionNeeds,
   listForeignObjects,
   listNeeds,
   type NamedNeed,
@@ -106,7 +110,9 @@ class Rehearsal {
     const all = [...this.findings.values()].map((finding) =>
       excuseInherited(finding, this.oldErrors, options.against ?? ""),
     );
-    report.findings.push(...all.filter(({ code }) => code !== "HelmTestNotRun"));
+    const kinds = getBuiltInKinds(getRelease(options.cluster.kubernetesVersion, options.cluster.featureGates));
+    for (const finding of all)
+      if (finding.code !== "HelmTestNotRun") report.findings.push(withPathAdvice(finding, kinds));
     this.listNeeds();
     this.listUnchecked(all);
   }
@@ -237,6 +243,7 @@ class Rehearsal {
     const known = old && new Set(ofRevision(old, listNeeds(old)).map(keyOfObject));
     const findContradiction = createContradictionFinder(current, old);
     const named = installer.standIns.listUnmet().filter((need) => !findContradiction(need));
+    if (old) report.needs.push(...listExpansionNeeds(current, old));
     report.needs.push(
       ...ofRevision(current, named).map((need) => ({ ...need, isNew: known && !known.has(keyOfObject(need)) })),
     );
@@ -253,7 +260,10 @@ class Rehearsal {
         report.notChecked.push({ what: `${formatTarget(object)}: ${message.split("\n", 1)[0]}`, file });
     const skipped = findings.filter(({ code }) => code === NOT_RUN).map(({ object }) => formatTarget(object));
     if (skipped.length > 0) report.notChecked.push({ what: `the programs of ${formatList(skipped)}` });
+    const { valuesFiles, helmFlags } = this.options;
     if (current.chart) report.notChecked.push({ what: "other values than these" });
+    else if (valuesFiles.length + helmFlags.length > 0)
+      report.notChecked.push({ what: "the flags for Helm, because this is no chart" });
   }
 }
 
@@ -272,6 +282,9 @@ export async function rehearse(
 ): Promise<void> {
   const standIns = new StandIns();
   await using cluster = await startRehearsalCluster(old ? [old, current] : [current], options.cluster, standIns);
+  // Unless the user has named a platform, its classes are only stand-ins, which must not refuse anything.
+  for (const { metadata } of options.cluster.environment ? [] : await cluster.list("storageclasses"))
+    await cluster.patch(`storageclass/${metadata.name}`, { allowVolumeExpansion: true });
   const installer = { cluster, standIns, scratch, timeoutMs: options.timeoutMs, file: report.path };
   await new Rehearsal(installer, current, old, options, report).run();
 }

@@ -65,6 +65,12 @@ describe("the repair of a program that never started", () => {
   });
 });
 
+it("hides nothing by giving a database the claim that it has never used", async () => {
+  const redis = (mount: object) => ({ image: "redis:8", ...mount });
+  const cluster = await change(redis(mounting("/mnt/redis")), redis(mounting("/data", "data")));
+  expect(await dataFindings(cluster)).toBe("");
+});
+
 describe("a program that has failed after it started", () => {
   const HIDING = { ...WORKING, ...mounting("/data", "new") };
 

@@ -89,6 +89,7 @@ describe.runIf(hasTool("kubectl"))("the needs of a path", () => {
     const project = createProject({ "app.yaml": [service(), { ...deployment(), apiVersion: "extensions/v1beta1" }] });
     const { code, stdout } = await project.check("app.yaml");
     expect(stdout).toMatch(/^error: app.yaml: deployment\/shop: no matches for kind .*extensions\/v1beta1/m);
+    expect(stdout).toContain("fix: use the apiVersion apps/v1");
     expect(code).toBe(1);
   });
 

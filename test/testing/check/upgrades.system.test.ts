@@ -149,9 +149,10 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a chart", ()
     expect(passed.stdout).toMatch(/not checked:\n(.*\n)* {2}pod\/own-image: /);
     expect(passed.code, passed.stdout).toBe(0);
 
-    project.write(chart([deployment(), test("smoke", script("exit 3"))]));
+    const smoke = test("shop-smoke-{{ randAlphaNum 5 | lower }}", script("exit 3"));
+    project.write({ "chart/templates/all.yaml": deployment(), "chart/templates/test.yaml": smoke });
     const failed = await project.check("chart");
-    expect(failed.stdout.match(/^error: chart\/templates\/all.yaml: pod\/smoke/gm), failed.stdout).toHaveLength(1);
+    expect(failed.stdout.match(/^error: \S+/gm), failed.stdout).toEqual(["error: chart/templates/test.yaml:"]);
     expect(failed.stdout).toContain("exited with code 3");
     expect(failed.code).toBe(1);
   });
@@ -254,6 +255,7 @@ describe.runIf(hasTool("kubectl"))("the check of kustomizations and manifests", 
     });
     const { stdout } = await project.check("new --against old");
     expect(stdout.match(/\[\w+\]$/gm)).toEqual(["[RefusedUpdate]"]);
+    expect(stdout).toContain("mockube.dev/replace");
   });
 
   it("asks for a generator's file that is missing, and passes with it", async () => {
@@ -262,8 +264,19 @@ describe.runIf(hasTool("kubectl"))("the check of kustomizations and manifests", 
       code: 2,
       stdout: expect.stringMatching(/kustomize: loading .*\.env.*\n {2}Create that file/),
     });
-    project.write({ ".env": "TOKEN=any\n" });
-    expect(await project.check(".")).toMatchObject({ code: 0 });
+    project.commitAndChange({ ".env": "TOKEN=any\n" });
+    expect(await project.check(". --against HEAD")).toMatchObject({ code: 0 });
+  });
+
+  it("lets a claim of the default class grow, and says that the class must allow it", async () => {
+    const [data, app] = withClaim("data");
+    const larger = edited(data, ({ spec }) => Object.assign(spec.resources, { requests: { storage: "2Gi" } }));
+    const project = createProject({ "old/app.yaml": [data, app], "new/app.yaml": [larger, app] });
+    const { code, stdout } = await project.check("new --against old --set a=b");
+    expect(stdout).toContain("StorageClass that lets claim data grow, for new/app.yaml, new in this change");
+    expect(stdout).toContain("the flags for Helm, because this is no chart");
+    expect(stdout).not.toMatch(/^(error|warning)/m);
+    expect(code).toBe(0);
   });
 
   it("only installs a path that is new", async () => {
