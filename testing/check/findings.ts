@@ -9,6 +9,8 @@ import type { DefinedObject, FileFinding } from "./types.js";
 
 export type FilePlace = Pick<FileFinding, "file" | "line">;
 
+export const SELF_UPGRADE = "upgraded it to itself";
+
 /** These warnings nearly always show a mistake. */
 const FAILING_WARNINGS: readonly string[] = [
   "UnknownIngressBackend",
@@ -121,8 +123,18 @@ export function withoutRepetitions(refusals: readonly FileFinding[], found: read
 export function withPathAdvice(finding: FileFinding, kinds: readonly Kind[]): FileFinding {
   const { code, message } = finding;
   if (code === "RefusedUpdate") {
+    const refusal = message.replace(/ from \S+ \(.* ago\)/, "");
+    // No replacement helps a chart that refuses its own next version.
+    if (message.includes(SELF_UPGRADE))
+      return {
+        ...finding,
+        message: refusal,
+        fix: "give that field a value that stays the same",
+        hasFix: true,
+        steps: undefined,
+      };
     const hint = "if you will delete the object first, give it the annotation mockube.dev/replace with a new value";
-    return { ...finding, message: `${message.replace(/ from \S+ \(.* ago\)/, "")}\n${hint}` };
+    return { ...finding, message: `${refusal}\n${hint}` };
   }
   const [, name] = /no matches for kind "(\w+)"/.exec(message) ?? [];
   const served = kinds.find(({ kind }) => kind === name);

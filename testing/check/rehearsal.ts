@@ -20,6 +20,7 @@ import {
   findMentioned,
   identityOf,
   raiseSeverity,
+  SELF_UPGRADE,
   withoutCommands,
   withoutRepetitions,
   withPathAdvice,
@@ -101,7 +102,7 @@ class Rehearsal {
     this.add(this.judgeNeeds(current, old), "");
     if (isInstalled && current.chart) {
       const version = await raiseVersion(current.chart);
-      isInstalled = await this.step(`upgraded it to itself as ${version}`, () => install(this.installer, current));
+      isInstalled = await this.step(`${SELF_UPGRADE} as ${version}`, () => install(this.installer, current));
     }
     if (isInstalled && (old || current.chart)) await this.step("restarted the pods", () => this.restartPods());
     if (isInstalled && hasTests(current))

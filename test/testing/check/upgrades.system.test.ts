@@ -64,6 +64,8 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a chart", ()
     expect(stdout).toMatch(/^error: chart\/templates\/all.yaml: statefulset\/shop: .*\[RefusedUpdate\]/m);
     expect(stdout).toContain("helm.sh/chart");
     expect(stdout).toContain("upgraded it to itself as 1.0.1");
+    expect(stdout).toContain("fix: give that field a value that stays the same");
+    expect(stdout).not.toContain("mockube.dev/replace");
     expect(code).toBe(1);
   });
 
