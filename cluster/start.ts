@@ -18,7 +18,7 @@ import { UserError } from "../host/user-error.js";
 import type { OpenedStore, Store } from "../storage/index.js";
 import { publishedAuthorities } from "./assembly/built-in-loops.js";
 import { startClusterCompaction } from "./assembly/compaction.js";
-import { attachConfiguredMappings } from "./assembly/configured-mappings.js";
+import { attachConfiguredMappings, holdUnmappedImages } from "./assembly/configured-mappings.js";
 import { createControlPlane } from "./assembly/control-plane.js";
 import { createDeferredStart, type DeferredStarter, isLargeCluster } from "./assembly/deferred-start.js";
 import { withdrawStaleReadiness } from "./assembly/stale-readiness.js";
@@ -332,6 +332,7 @@ class ClusterStartup {
     if (!isFirstStart && start.kind === "at-once") plane.time.startupGate.closeUntil(this.componentsStarted.promise);
 
     attachConfiguredMappings(plane, () => adminConnection(config, port).server);
+    if (!isFirstStart) holdUnmappedImages(plane);
     if (!isFirstStart) await withdrawStaleReadiness(plane);
     const port = await this.openListeners(plane);
     // An existing cluster must start on a full disk, so that the user can delete objects.

@@ -4,6 +4,7 @@ import { FLAG_DEFAULTS, FLAGS } from "../../cluster/options/flags/definitions.js
 import type { FlagKey, FlagValues } from "../../cluster/options/flags/types.js";
 import { filterFlags, overrideFlags } from "../../cluster/options/flags/values.js";
 import { namedClusterFolder } from "../../host/named-clusters.js";
+import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import { FREE_PORTS, formatFlags, type UpPlan } from "../flags/up-plan.js";
 import { advisedCommand } from "./advised-command.js";
 
@@ -76,10 +77,14 @@ export function separateClusterCommand(
   return command + describeOmitted(requested, kept);
 }
 
-/** Opens the cluster that `mockube exec` has kept, beside any other cluster, and without loading its manifests again. */
-export function keptClusterCommand(state: string, specified: FlagValues): string {
-  const kept = filterFlags(withoutSharedResources(specified), (key) => key !== "from" && !FLAGS[key].isTransient);
-  return (
-    advisedCommand("up", { state }, formatPastableFlags({ ...kept, ...FREE_PORTS })) + describeOmitted(specified, kept)
-  );
+/**
+ * Opens the cluster that `mockube exec` has kept, beside any other cluster, and without loading its manifests again.
+ * `programsConfig` is the file that has its mappings.
+ */
+export function keptClusterCommand(state: string, specified: FlagValues, programsConfig?: string): string {
+  const requested = filterFlags(specified, (key) => key !== "run");
+  const kept = filterFlags(withoutSharedResources(requested), (key) => key !== "from" && !FLAGS[key].isTransient);
+  const config = programsConfig ? `--config ${quoteForHostShell(programsConfig)} ` : "";
+  const options = config + formatPastableFlags({ ...kept, ...FREE_PORTS });
+  return advisedCommand("up", { state }, options) + describeOmitted(requested, kept);
 }

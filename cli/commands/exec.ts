@@ -12,6 +12,7 @@ import { type DefaultedFlags, FLAG_DEFAULTS } from "../../cluster/options/flags/
 import { overrideFlags } from "../../cluster/options/flags/values.js";
 import { defaultNodeCount, shortestStopFor } from "../../cluster/options/index.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
+import { recordMappedImages } from "../../cluster/state/mapped-images-file.js";
 import { toShellExitCode } from "../../host/processes/exit-code.js";
 import { createTemporaryFolder, keepFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 import { UserError } from "../../host/user-error.js";
@@ -149,7 +150,14 @@ async function exec(
 
   if (!isKept) return;
   const { keptClusterCommand } = await import("../advice/separate-cluster.js");
-  warn(`the command failed. Its cluster is in ${folder}; to open it: ${keptClusterCommand(folder, specified)}`);
+  const { FREE_PORTS } = await import("../flags/up-plan.js");
+  const { saveProgramsConfig } = await import("../../cluster/copies/kept/local-programs.js");
+  recordMappedImages(folder, options.run?.map(({ image }) => image) ?? []);
+  const programs = await saveProgramsConfig(folder, options.run, { state: ".", ...FREE_PORTS });
+  const purpose = programs ? "open it and start its local programs again" : "open it";
+  warn(
+    `the command failed. Its cluster is in ${folder}; to ${purpose}: ${keptClusterCommand(folder, specified, programs)}`,
+  );
 }
 
 /**

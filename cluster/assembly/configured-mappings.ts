@@ -1,5 +1,6 @@
 /** Gives each mapping of the `run` option a launcher in the cluster's own process. */
 
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { toReference } from "../../api/machinery/image-reference.js";
 import { findOuterIds } from "../../runtimes/common/user-ids.js";
@@ -10,6 +11,7 @@ import { findImageName } from "../../simulation/modules/names.js";
 import type { Programs } from "../../simulation/modules/types.js";
 import { notify } from "../options/notify.js";
 import type { PlaneWith } from "../plane/types.js";
+import { PROGRAMS_CONFIG_FILE, readMappedImages } from "../state/mapped-images-file.js";
 
 /** These are only warnings, because the program may be built before a pod needs it. */
 function* checkMapping({ image, command }: ImageMapping, cwd: string, programs: Programs = {}): Iterable<string> {
@@ -51,4 +53,24 @@ export function attachConfiguredMappings(
       void launcher.then((created) => created.receive(message));
     });
   }
+}
+
+/** Holds back the containers of a kept cluster whose mappings this start lacks. Call it after the others are attached. */
+export function holdUnmappedImages({
+  config,
+  storage: { folder },
+  components: { pods },
+}: PlaneWith<"config" | "storage" | "components">): void {
+  if (!pods) return;
+  const names = readMappedImages(folder).filter((name) => !pods.mappedImages.has(name));
+  if (names.length === 0) return;
+  pods.mappedImages.held = names;
+  const file = path.join(folder, PROGRAMS_CONFIG_FILE);
+  const advice = existsSync(file)
+    ? `To run those programs again, open it with --config ${file}`
+    : "To start them, map their images in a config file";
+  notify(
+    config.options,
+    `the containers with image ${names.join(" or ")} are not started, because they ran local programs when this cluster was kept. ${advice}`,
+  );
 }

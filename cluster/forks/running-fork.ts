@@ -77,6 +77,8 @@ export class RunningFork {
     );
     if (copy.checkpoint) this.plane.components.pods?.kubelet.restore(copy.checkpoint);
     attachConfiguredMappings(this.plane, getUrl);
+    const { pods } = this.plane.components;
+    if (pods) pods.mappedImages.held = origin.components.pods?.mappedImages.held ?? [];
     const { dependents } = origin.lifecycle;
     dependents.add(stop);
     shutdown.add(() => dependents.delete(stop));

@@ -8,6 +8,7 @@ import { lockStore } from "../../storage/index.js";
 import { DOMAIN_FILE } from "./domain-file.js";
 import { LOCAL_ENVIRONMENT_FILE } from "./environment-file.js";
 import { KUBECONFIG_LIST } from "./kubeconfig-list.js";
+import { MAPPED_IMAGES_FILE } from "./mapped-images-file.js";
 import { PENDING_SNAPSHOT_FILE } from "./pending-snapshot.js";
 import { PORT_CLAIMS_FILE } from "./port-claims.js";
 import { PROCESS_FILE } from "./process-file.js";
@@ -39,6 +40,7 @@ const STATE_ENTRIES = [
   KIND_MARKER_FILE,
   KUBECONFIG_LIST,
   LOCAL_ENVIRONMENT_FILE,
+  MAPPED_IMAGES_FILE,
   PENDING_SNAPSHOT_FILE,
   PORT_CLAIMS_FILE,
   PROCESS_FILE,

@@ -102,6 +102,13 @@ function adviseOnRunningContainer(context: CheckContext, target: InspectedContai
   const { pod, container, status, field } = target;
   const killed = adviseOnKill(context, target, status.containerID);
   if (killed) return killed;
+  const heldReason = context.standInOf(pod.metadata.uid ?? "", container.name)?.heldReason;
+  if (heldReason)
+    return {
+      isFailure: true,
+      cause: say`container ${container.name} of ${nameOf(pod)} is not started, because ${heldReason}`,
+      failedContainer: logOf(target),
+    };
   const probe = status.started ? "readinessProbe" : "startupProbe";
   const failure = findBlockingProbe(context, target);
   if (failure) return adviseOnProbe(context, target, failure);

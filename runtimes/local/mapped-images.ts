@@ -7,6 +7,7 @@ import { resolveImage } from "../../kubelet/pod/identity.js";
 import { LAUNCHER_PREFIX, type MappingSummary, type StandIn } from "../../simulation/container/index.js";
 import { findImageName } from "../../simulation/modules/names.js";
 import { type RunContainerState, referencedPorts } from "./container.js";
+import { HELD_CONTAINER } from "./held-container.js";
 import type { Launchers } from "./launchers.js";
 import { LauncherLink } from "./link.js";
 import type { ImageMapping } from "./mapping.js";
@@ -46,6 +47,8 @@ export class MappedImages {
   /** The ports on which real containers listen, by the UID of their pod. */
   private readonly realPorts = new Map<string, readonly number[]>();
   private clusterPorts: ClusterPorts | undefined;
+  /** The names of the images whose containers do not start unless a mapping serves them. */
+  held: readonly string[] = [];
 
   constructor(
     private readonly informers: () => Informers,
@@ -98,11 +101,16 @@ export class MappedImages {
     return this.images.get(findImageName(resolveImage(image).reference, isAttached) ?? "");
   }
 
-  readonly isMapped = (image: string): boolean => this.find(image) !== undefined;
+  private isHeld(image: string): boolean {
+    if (this.held.length === 0) return false;
+    return findImageName(resolveImage(image).reference, (name) => this.held.includes(name)) !== undefined;
+  }
+
+  readonly isMapped = (image: string): boolean => this.find(image) !== undefined || this.isHeld(image);
 
   standInFor(pod: Pod, container: Container): StandIn | undefined {
     const mapped = this.find(container.image ?? "");
-    if (!mapped) return undefined;
+    if (!mapped) return this.isHeld(container.image ?? "") ? HELD_CONTAINER : undefined;
     const onCommandLine = (words: readonly string[]): void => {
       standIn.commandLine = words;
     };

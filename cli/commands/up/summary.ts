@@ -72,7 +72,7 @@ export async function formatSummary(
   if (resumed) lines.push(line("", `with its saved options: ${resumed}`));
   if (droppedOptions) lines.push(line("", `options of the last start that are not in effect: ${droppedOptions}`));
   lines.push(...(await defaultClassLines(cluster)));
-  if (!flags.environment)
+  if (!flags.environment && cluster.isNew)
     lines.push(line("tutorials", `most expect the environment local: ${separateClusterCommand(plan, "local")}`));
   return [...lines, ...kubeconfigLines(cluster, flags)];
 }

@@ -7,8 +7,9 @@ import { commandLine } from "../../../client/explanations/commands.js";
 import { removeTree } from "../../../host/files/remove-tree.js";
 import { mockubeHome } from "../../../host/named-clusters.js";
 import type { ControlPlane } from "../../plane/types.js";
+import { TEST_LOGS_FOLDER } from "./local-programs.js";
 import { MAX_COPIES, removeOldCopies } from "./old-copies.js";
-import { saveAsStateFolder } from "./state-folder.js";
+import { type KeptConfigs, saveAsStateFolder } from "./state-folder.js";
 
 const COPIES_PER_PROCESS = 3;
 
@@ -20,7 +21,7 @@ function nextFolder(parent: string): string | undefined {
   ).find((folder) => !existsSync(folder));
 }
 
-async function save(plane: ControlPlane): Promise<string> {
+async function save(plane: ControlPlane): Promise<KeptConfigs> {
   const parent = path.join(mockubeHome(), "failed-tests");
   mkdirSync(parent, { recursive: true, mode: 0o700 });
   const hasRoom = await removeOldCopies(parent);
@@ -34,9 +35,18 @@ async function save(plane: ControlPlane): Promise<string> {
   });
 }
 
-/** Returns a line for the report. It never rejects, because the test has its own error. */
+function describeOpening({ plain, withPrograms }: KeptConfigs): string {
+  const open = (file: string): string => commandLine("mockube", "up", "--config", file);
+  const logs = path.join(path.dirname(plain), TEST_LOGS_FOLDER);
+  return [
+    withPrograms && `To open this test's cluster and start its local programs again, run: ${open(withPrograms)}`,
+    `To open ${withPrograms ? "it without them" : "this test's cluster"}, run: ${open(plain)}`,
+    existsSync(logs) && `The logs of its local programs are in ${logs}`,
+  ]
+    .filter(Boolean)
+    .join("\n");
+}
+
+/** Returns the text for the report. It never rejects, because the test has its own error. */
 export const keepFailedCluster = (plane: ControlPlane): Promise<string> =>
-  save(plane).then(
-    (configFile) => `To open this test's cluster, run: ${commandLine("mockube", "up", "--config", configFile)}`,
-    (error: Error) => `This test's cluster was not saved: ${error.message}`,
-  );
+  save(plane).then(describeOpening, (error: Error) => `This test's cluster was not saved: ${error.message}`);

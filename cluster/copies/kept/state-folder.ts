@@ -13,11 +13,13 @@ import { clockFile } from "../../state/clock-file.js";
 import { saveCredentials } from "../../state/credentials.js";
 import { writeClusterDomain } from "../../state/domain-file.js";
 import { recordEnvironment } from "../../state/environment-file.js";
+import { recordMappedImages } from "../../state/mapped-images-file.js";
 import { copyPodData, createPrivatePodData } from "../../state/pod-data.js";
 import { recordRealImages } from "../../state/real-images-file.js";
 import { commitAll, diffObjects } from "../../state/stored-objects.js";
 import { writeVersionFile } from "../../state/version-file.js";
 import { isManualClock, isSkipping } from "../../time/skipping/clock.js";
+import { saveProgramLogs, saveProgramsConfig } from "./local-programs.js";
 
 function clockNameOf({ time: { clock } }: ControlPlane): FlagValues["clock"] {
   if (isSkipping(clock)) return "skipping";
@@ -42,8 +44,15 @@ function flagsOf(plane: ControlPlane): FlagValues {
   };
 }
 
-/** `folder` must be empty. Returns the path of the config file, which is written last. */
-export async function saveAsStateFolder(plane: ControlPlane, folder: string): Promise<string> {
+export interface KeptConfigs {
+  /** This one runs no code of the machine. */
+  readonly plain: string;
+  /** Set if the cluster had mappings from its options. */
+  readonly withPrograms: string | undefined;
+}
+
+/** `folder` must be empty. Returns the paths of the config files, which are written last. */
+export async function saveAsStateFolder(plane: ControlPlane, folder: string): Promise<KeptConfigs> {
   const { config, storage } = plane;
   assertDiskRoom(folder, 1);
   const source = await whenCopyable(
@@ -51,6 +60,7 @@ export async function saveAsStateFolder(plane: ControlPlane, folder: string): Pr
     (copyVolumes) => {
       savePodDataForCopy(plane);
       copyPodData(storage.folder, folder, copyVolumes);
+      saveProgramLogs(plane, folder);
       return { store: storage.store.fork(), kinds: plane.api.server.services.kinds.stored };
     },
     () => mkdtempSync(path.join(folder, ".scratch-")),
@@ -66,6 +76,8 @@ export async function saveAsStateFolder(plane: ControlPlane, folder: string): Pr
   createPrivatePodData(folder);
   recordEnvironment(folder, config.environment);
   recordRealImages(folder, config.options.realImages);
+  const images = plane.components.pods?.mappedImages;
+  recordMappedImages(folder, [...(images?.list() ?? []).map(({ image }) => image), ...(images?.held ?? [])]);
   writeClusterDomain(folder, config.clusterDomain);
   writeVersionFile(folder, config.release);
   // The tokens and certificates in the cluster's objects stay valid.
@@ -73,5 +85,7 @@ export async function saveAsStateFolder(plane: ControlPlane, folder: string): Pr
   if (flags.clock !== "real") await clockFile(folder).write(plane.time.clock.now());
   const configFile = path.join(folder, "mockube.yaml");
   await writeFileAtomic(configFile, `${JSON.stringify(flags, undefined, 2)}\n`);
-  return configFile;
+  // The command of `mockube run --image` has come in a request, so it must never become an option.
+  const mappings = config.options.run.filter(({ image }) => images?.has(image));
+  return { plain: configFile, withPrograms: await saveProgramsConfig(folder, mappings, flags) };
 }
