@@ -88,7 +88,7 @@ export interface CheckContext extends ContainerFacts, AdviceReader, SearchContex
   /** Judges an object as `cluster.wait(…, "ready")` does. */
   readyVerdict(kind: Kind, object: ConventionalObject): WaitVerdict;
   /** Returns the last lines of the log of one run of a container, or "" if it has none. */
-  logTail(attempt: ContainerAttempt, lines: number): string;
+  logTail(attempt: ContainerAttempt, lines: number, isNewOnly?: boolean): string;
   /** Whether containers with this image run something real. */
   isMapped(image: string): boolean;
   /** What the advice to run real images is based on. */

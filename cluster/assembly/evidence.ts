@@ -78,7 +78,8 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
     },
     hasManualClock: isManualClock(clock),
     readyVerdict: (kind, object) => createReadyCheck(kind, informers)(object),
-    logTail: (attempt, lines) => getPods()?.logTail(attempt, lines, Number.POSITIVE_INFINITY) ?? "",
+    logTail: (attempt, lines, isNewOnly) =>
+      getPods()?.logTail(attempt, lines, Number.POSITIVE_INFINITY, isNewOnly) ?? "",
     ...lazyContainerEvidence(() => getPods()?.kubelet.containerAccess),
     faults,
     warningEvents: (namespace) => listWarningEvents(services, namespace),

@@ -35,6 +35,22 @@ function findCause(context: CheckContext, target: InspectedContainer, { run }: A
   return isBlocked ? awaited : evidence.findCause(run);
 }
 
+/** A local program cannot say what it has failed on, but no retry gets its driver into a simulated database. */
+function findRefusedDriver(
+  context: CheckContext,
+  { pod, container, status }: InspectedContainer,
+  { run, isFailure }: Advice,
+): RefusalEntry | undefined {
+  if (!run || !isFailure) return undefined;
+  const exit = [status.state?.terminated, status.lastState?.terminated].find(
+    (ended) => ended && ended.containerID === run.containerID,
+  );
+  const since = parseTime((exit ?? status.state?.running)?.startedAt) ?? 0;
+  return context
+    .refusals(pod.metadata.uid ?? "", container.name)
+    .findLast(({ kind, at }) => kind === "driver" && at >= since);
+}
+
 /** Lists the latest refusals besides the cause, since the start of the last run that has ended. */
 function findOthers(
   context: CheckContext,
@@ -74,7 +90,7 @@ function fixFor(context: CheckContext, { pod }: InspectedContainer, refusal: Exp
 /** Makes the refusal that a container's program has failed on the cause, and lists the others without a verdict. */
 export function withRefusals<T extends Advice>(context: CheckContext, target: InspectedContainer, advice: T): T {
   const { pod, container } = target;
-  const cause = findCause(context, target, advice);
+  const cause = findCause(context, target, advice) ?? findRefusedDriver(context, target, advice);
   const others = findOthers(context, target, advice, cause).map((other) => explainRefusal(context, target, other));
   if ((!cause && others.length === 0) || adviseOnStuckRevision(context.informers, pod)) return advice;
 

@@ -30,6 +30,10 @@ const ERROR_LINE =
 /** The severities of servers' logs. A healthy server's log has lines that only `ERROR_LINE` matches. */
 const SERVER_ERROR_LINE = /\[(?:\w+:)?(?:error|crit|emerg)\]|\b(?:ERROR|FATAL|PANIC)\b|"s":"[EF]"/;
 
+/** The line with an uncaught error's message, which its stack and properties can push far from the end of a log. */
+const EXCEPTION_LINE =
+  /^(?:\[\d+×[^\]]*\] )?\[?(?:[\w.$]*(?:Error|Exception)\b|error:|panic:|Caused by:|thread .* panicked)/;
+
 export const isErrorLine = (line: string): boolean => ERROR_LINE.test(line) || SERVER_ERROR_LINE.test(line);
 
 /**
@@ -54,11 +58,15 @@ function distinctLines(text: string): string[] {
   return all.filter((line, i) => line !== "" && all.lastIndexOf(line) === i);
 }
 
-/** Returns the last `count` lines, after the first few errors that precede them. An ellipsis marks each gap. */
+/**
+ * Returns the last `count` lines, after the first few errors and the last exception that precede them. An ellipsis marks
+ * each gap.
+ */
 export function selectEnd(text: string, count: number, errorLine = ERROR_LINE): string[] {
   const lines = distinctLines(text);
   const errors = lines.filter((line) => errorLine.test(line)).slice(0, QUOTED_LINES);
-  const selected = lines.map((line, i) => (i >= lines.length - count || errors.includes(line) ? line : GAP));
+  const kept = [...errors, lines.findLast((line) => EXCEPTION_LINE.test(line))];
+  const selected = lines.map((line, i) => (i >= lines.length - count || kept.includes(line) ? line : GAP));
   return selected.filter((line, i) => line !== selected[i - 1]);
 }
 
@@ -77,16 +85,21 @@ export function quoteOutput({ informers }: CheckContext, pod: Pod, output: strin
 }
 
 /** Returns the end of the log, masked. */
-export function readLog(context: CheckContext, pod: Pod, { container, isPrevious = false }: FailedContainer): string {
+export function readLog(
+  context: CheckContext,
+  pod: Pod,
+  { container, isPrevious = false, isNewOnly }: FailedContainer,
+): string {
   const { restartCount = 0 } = containerStatusesOf(pod).find(({ name }) => name === container) ?? {};
   const attempt = { uid: pod.metadata.uid ?? "", container, restartCount: restartCount - Number(isPrevious) };
   const atStart = context.refusals(attempt.uid, attempt.container).at(-1)?.config;
-  return maskSecrets(context.informers, pod, context.logTail(attempt, SEARCHED_LINES), atStart);
+  return maskSecrets(context.informers, pod, context.logTail(attempt, SEARCHED_LINES, isNewOnly), atStart);
 }
 
 export function quoteLog(context: CheckContext, pod: Pod, failed: FailedContainer): string[] {
   const text = readLog(context, pod, failed);
-  if (context.realRunOf(pod.metadata.uid ?? "", failed.container)) {
+  const { uid = "" } = pod.metadata;
+  if (context.realRunOf(uid, failed.container) || context.standInOf(uid, failed.container)) {
     const lines = failed.isOfServer
       ? selectEnd(foldLines(text), REAL_RUNNING_LINES, SERVER_ERROR_LINE)
       : selectEnd(foldLines(text), REAL_QUOTED_LINES);

@@ -52,6 +52,8 @@ export interface FailedContainer {
   readonly container: string;
   /** Whether the run that failed is the one before the current one. */
   readonly isPrevious?: boolean;
+  /** Whether to leave out the lines that a fork has inherited. */
+  readonly isNewOnly?: boolean;
   /** Whether nothing but the log can explain the failure. */
   readonly isOnlyEvidence?: boolean;
   /** Set if the program itself has not failed. Of a simulated one, only the last error is quoted then. */

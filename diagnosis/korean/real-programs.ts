@@ -22,6 +22,10 @@ export const REAL_PROGRAMS: Readonly<Record<string, string>> = {
   "a resumed pod starts after the pods that were ready when its init containers ended":
     "재개되는 파드는 초기화 컨테이너가 끝났을 때 준비되어 있던 파드보다 나중에 시작됩니다",
   "each is ready, or has had a minute to become so": "각 파드가 준비되거나 1분이 지나면",
+  "{0} is a simulated database, and has refused the driver of container {1}":
+    "{0}은(는) 시뮬레이션되는 데이터베이스여서 컨테이너 {1}의 드라이버를 거부했습니다",
+  "a driver needs a real server: use its real image (--real-images), or map its image to a command that starts a server on this machine (the run option, or --image in mockube run --help)":
+    "드라이버에는 실제 서버가 필요합니다. 실제 이미지를 사용하거나(--real-images), 이 머신에서 서버를 시작하는 명령에 이미지를 매핑하세요 (run 옵션 또는 mockube run --help의 --image)",
   "its command line is: {0}": "실행되는 명령줄: {0}",
   "the image's entry point did not run": "이미지의 엔트리포인트는 실행되지 않았습니다",
   "it is mapped to a local program, but no container has started with it since then":

@@ -16,6 +16,9 @@ import { explainFullClaim, explainFullServer } from "./full-claims.js";
 import { withLockHolder } from "./locks.js";
 import { describeCredentials, describeSharedService } from "./logins.js";
 
+/** It has no command to paste, because a server that is started without its own settings may use the machine's data. */
+const REAL_DATABASE_ADVICE = say`a driver needs a real server: use its real image (--real-images), or map its image to a command that starts a server on this machine (the run option, or --image in mockube run --help)`;
+
 function findContainer({ informers }: CheckContext, by: ContainerName | undefined): InspectedContainer | undefined {
   const [namespace = "", name = ""] = by?.pod.split("/") ?? [];
   const pod = by && informers.informer(PODS).get(namespace, name);
@@ -88,6 +91,11 @@ function explainOperation(
         ? { ...full, facts: [verbatim(error), ...full.facts] }
         : { cause: say`${refused}: ${error}`, facts: [] };
     }
+    case "driver":
+      return {
+        cause: say`${peer} is a simulated database, and has refused the driver of container ${container.name}`,
+        facts: [REAL_DATABASE_ADVICE],
+      };
     case "replication":
       return {
         cause: say`${nameOf(pod)} cannot replicate from ${peer}: ${error}`,

@@ -84,6 +84,9 @@ function isPersistent(context: CheckContext, pod: Pod, refusal: RefusalEntry, is
     case "command":
       // A client that has ended up at the right server has only retried, unless it comes back to this one.
       return refusal.acceptedElsewhere !== "afterwards" && isRepeating(context, refusal, MIN_ATTEMPTS);
+    // A program may only check once that the server is up.
+    case "driver":
+      return isRepeating(context, refusal, MIN_ATTEMPTS);
     case "api":
     case "http":
       return refusal.denied !== undefined && isRepeating(context, refusal, 2);
@@ -102,8 +105,8 @@ function isUnresolved(context: CheckContext, refusal: RefusalEntry): boolean {
   if (isDroppedQuery(refusal)) return true;
   // Programs look up optional names.
   if (!refusal.kind) return refusal.port !== undefined && isCertain(context, refusal);
-  // Successful file accesses are not recorded.
-  return refusal.kind !== "file" && !refusal.acceptedElsewhere;
+  // Successful file accesses are not recorded, and a command that only waits for a database needs no driver.
+  return refusal.kind !== "file" && refusal.kind !== "driver" && !refusal.acceptedElsewhere;
 }
 
 interface RecordedRefusal {

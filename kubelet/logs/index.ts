@@ -35,8 +35,8 @@ export interface ContainerLogs {
   readRaw(attempt: ContainerAttempt): LogChunks;
   /** Returns the size of a log's files, in bytes. */
   size(attempt: ContainerAttempt): number;
-  /** Returns the last `lines` lines of a log, truncated to `bytes` bytes. */
-  tail(attempt: ContainerAttempt, lines: number, bytes: number): string;
+  /** Returns the last `lines` lines of a log, truncated to `bytes` bytes. `isNewOnly` omits what a fork has inherited. */
+  tail(attempt: ContainerAttempt, lines: number, bytes: number, isNewOnly?: boolean): string;
   readonly skipped: SkippedCommands;
   /** Writes buffered output to the disk. */
   flush(): void;
@@ -84,6 +84,7 @@ class OpenLog implements LogWriter {
     folder: string,
     private readonly options: LogsOptions,
     private readonly onEnd: () => void,
+    private readonly onAppend: (bytes: number) => void,
     /** The timestamp for output while the program is starting up. Undefined afterwards. */
     private backdateTo?: number,
   ) {
@@ -131,6 +132,7 @@ class OpenLog implements LogWriter {
     if (this.options.isFolderLost?.()) return;
     try {
       this.segments.append(buffered, size);
+      this.onAppend(size);
     } catch {
       // As in containerd, output that cannot be written to a full disk is dropped, and the container keeps running.
     }
@@ -251,13 +253,14 @@ function readLastRecords(file: string): Buffer {
   }
 }
 
-/** Returns the last `lines` lines of the newest segment, truncated to `bytes` bytes. */
-function readTail(logFolder: string, lines: number, bytes: number): string {
+/** Returns the last `lines` lines within the last `recordBytes` of the newest segment, truncated to `bytes` bytes. */
+function readTail(logFolder: string, lines: number, bytes: number, recordBytes = Number.POSITIVE_INFINITY): string {
   const newest = listSegments(logFolder).at(-1);
   if (newest === undefined) return "";
 
   const extractOutput = createLogLineFilter({ timestamps: false });
-  const text = extractOutput(readLastRecords(segmentPath(logFolder, newest))).toString();
+  const records = readLastRecords(segmentPath(logFolder, newest));
+  const text = extractOutput(records.subarray(Math.max(0, records.length - recordBytes))).toString();
   // Split after each newline, so that the lines keep their terminators.
   const lastLines = text
     .split(/(?<=\n)/)
@@ -269,6 +272,8 @@ function readTail(logFolder: string, lines: number, bytes: number): string {
 export function createLogs(options: LogsOptions): ContainerLogs {
   const { folder, now, isFolderLost } = options;
   const openLogs = new Map<string, OpenLog>();
+  /** How many bytes each log has grown by since these logs were opened, by its pod's UID and its folder. */
+  const growth = new Map<string, Map<string, number>>();
   const folderOf = ({ uid, container, restartCount }: ContainerAttempt): string =>
     path.join(folder, uid, container, String(restartCount));
   const flushAndGetFolder = (attempt: ContainerAttempt): string => {
@@ -282,11 +287,16 @@ export function createLogs(options: LogsOptions): ContainerLogs {
     openWriter(attempt, startedAt) {
       const logFolder = folderOf(attempt);
       openLogs.get(logFolder)?.end();
-      const log = new OpenLog(logFolder, options, () => openLogs.delete(logFolder), startedAt);
+      const ofPod = growth.getOrInsertComputed(attempt.uid, () => new Map());
+      const onAppend = (bytes: number): void => void ofPod.set(logFolder, (ofPod.get(logFolder) ?? 0) + bytes);
+      const log = new OpenLog(logFolder, options, () => openLogs.delete(logFolder), onAppend, startedAt);
       openLogs.set(logFolder, log);
       // Like a real kubelet, keep only the logs of the current and the previous run.
-      if (attempt.restartCount > 1 && !isFolderLost?.())
-        remove(folderOf({ ...attempt, restartCount: attempt.restartCount - 2 }));
+      if (attempt.restartCount > 1 && !isFolderLost?.()) {
+        const outdated = folderOf({ ...attempt, restartCount: attempt.restartCount - 2 });
+        remove(outdated);
+        ofPod.delete(outdated);
+      }
       return log;
     },
     read(attempt, readOptions) {
@@ -304,11 +314,16 @@ export function createLogs(options: LogsOptions): ContainerLogs {
         0,
       );
     },
-    tail: (attempt, lines, bytes) => readTail(flushAndGetFolder(attempt), lines, bytes),
+    tail(attempt, lines, bytes, isNewOnly) {
+      const logFolder = flushAndGetFolder(attempt);
+      const recordBytes = isNewOnly ? (growth.get(attempt.uid)?.get(logFolder) ?? 0) : undefined;
+      return readTail(logFolder, lines, bytes, recordBytes);
+    },
     flush() {
       for (const log of openLogs.values()) log.flush();
     },
     forget(uid) {
+      growth.delete(uid);
       const podFolder = path.join(folder, uid);
       // A client of the etcd API can store any string as a UID.
       if (path.basename(podFolder) !== uid) return;

@@ -10,7 +10,7 @@ import type { Pod } from "../../client/api.js";
 import type { ContainerConfig, ProcessSample, Signal } from "../../simulation/container/index.js";
 import { ignoreSystemError } from "../../simulation/errors.js";
 import { pipeBothWays } from "../common/pipe.js";
-import { recordConnection } from "../common/record-connection.js";
+import { recordConnection, recordDriver } from "../common/record-connection.js";
 import { type RunContainerState, toRunContainer, toRunFiles } from "./container.js";
 import type { LauncherLink, ProcessHandlers } from "./link.js";
 import type { ProcessExit, RunContainer } from "./messages.js";
@@ -228,8 +228,13 @@ export class SharedProcess {
           if (!owner.isReplaced || templateHash(each) === templateHash(member)) writeLog(each, stream, bytes);
       }),
       onExit: whileOwned((owner, exit) => this.handleExit(owner, exit)),
-      connect: (address, port) =>
-        recordConnection(member.config.onAttempt, address, port, member.process.machine.network.connect(address, port)),
+      async connect(address, port) {
+        const { onAttempt } = member.config;
+        const connecting = member.process.machine.network.connect(address, port);
+        const connection = await recordConnection(onAttempt, address, port, connecting);
+        recordDriver(onAttempt, address, port, connection);
+        return connection;
+      },
       queryDns: (query) => member.process.machine.network.ask(query),
     };
   }

@@ -98,6 +98,8 @@ export type Operation = {
     }
   /** A database command. `verb` and `error` have none of its values. `target` may have names, and is never printed. */
   | { readonly kind: "command"; readonly verb: string }
+  /** A local program's connection to a database, which fails if that database is simulated. */
+  | { readonly kind: "driver" }
   | { readonly kind: "lock" }
   | { readonly kind: "capability"; readonly lacks: MissingCapability }
   | {

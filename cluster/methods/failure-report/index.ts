@@ -16,6 +16,7 @@ import {
   describeWriteLoops,
 } from "./errors.js";
 import { describeKeptCluster } from "./kept-cluster.js";
+import { describeLocalOutput, describeRefusedDrivers } from "./local-programs.js";
 import { describeMissingObjects } from "./missing-objects.js";
 import { describeRefusedRequests } from "./refused-requests.js";
 import { describeUnreadyObjects } from "./unready-objects.js";
@@ -36,8 +37,11 @@ interface DiagnosisSection {
   readonly title: string;
   /** The maximum number of entries that are shown. */
   readonly max: number;
-  /** Returns one message per finding, most important first. A message may span several lines. */
-  find(context: CallContext, afterFailure: boolean): readonly string[] | Promise<readonly string[]>;
+  /**
+   * Returns one message per finding, most important first. A message may span several lines. `said` has the test's error
+   * and the earlier sections.
+   */
+  find(context: CallContext, afterFailure: boolean, said: string): readonly string[] | Promise<readonly string[]>;
 }
 
 /** The latest come first. */
@@ -57,6 +61,7 @@ const SECTIONS: readonly DiagnosisSection[] = [
   },
   { title: "Objects that report a failure", max: 3, find: describeReportedFailures },
   { title: "Not ready in this test's cluster", max: 3, find: describeUnreadyObjects },
+  { title: "Refused database drivers", max: 3, find: (context, _, said) => describeRefusedDrivers(context, said) },
   { title: "Other errors", max: 3, find: describeOtherErrors },
   { title: "Write loops", max: 3, find: describeWriteLoops },
   { title: "Skipped commands", max: 3, find: describeSkippedCommands },
@@ -69,6 +74,11 @@ const SECTIONS: readonly DiagnosisSection[] = [
   { title: "Fields of refused updates", max: 3, find: describeRefusedUpdates },
   { title: "Fields that were not stored", max: 5, find: describeDroppedFields },
   { title: "Deleted by the garbage collector", max: 3, find: describeCollectedObjects },
+  {
+    title: "Output of local programs",
+    max: 5,
+    find: (context, afterFailure, said) => (afterFailure ? describeLocalOutput(context, said) : []),
+  },
 ];
 
 const MAX_LINE_LENGTH = 2100;
@@ -90,7 +100,8 @@ export const createDiagnoseCall =
     };
     const report: string[] = [];
     for (const section of SECTIONS) {
-      const entries = (await section.find(context, Boolean(options.failure))).filter(isMissingFromFailure);
+      const said = [options.failure, ...report].join("\n");
+      const entries = (await section.find(context, Boolean(options.failure), said)).filter(isMissingFromFailure);
       if (entries.length > 0) report.push(formatSection(section, entries));
     }
     const { replay } = plane.seeds;

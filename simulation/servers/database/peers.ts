@@ -27,8 +27,16 @@ export type SendValue = (value: unknown) => void;
 /**
  * Reads values from a connection, and returns a function that writes one. A line that is not JSON ends the connection.
  */
-function openJsonChannel(process: Process, connection: Duplex, onMessage: (value: unknown) => void): SendValue {
+function openJsonChannel(
+  process: Process,
+  connection: Duplex,
+  onMessage: (value: unknown) => void,
+  refuseForeign?: PeerHandler["refuseForeign"],
+): SendValue {
+  const decoder = new TextDecoder();
   let partialLine = "";
+  let isFirst = true;
+  let isRefused = false;
   const handleLine = (line: string): void => {
     let value: unknown;
     try {
@@ -44,10 +52,12 @@ function openJsonChannel(process: Process, connection: Duplex, onMessage: (value
     }
   };
 
-  connection.setEncoding("utf8");
   connection.on("error", () => connection.destroy());
-  connection.on("data", (chunk: string) => {
-    partialLine += chunk;
+  connection.on("data", (chunk: Buffer) => {
+    isRefused ||= isFirst && refuseForeign?.(connection, chunk) === true;
+    isFirst = false;
+    if (isRefused) return;
+    partialLine += decoder.decode(chunk, { stream: true });
     const lines = partialLine.split("\n");
     partialLine = lines.pop() ?? "";
     for (const line of lines) if (!connection.destroyed) handleLine(line);
@@ -139,6 +149,8 @@ export interface PeerHandler {
    * peer.
    */
   serve?(message: unknown, send: SendValue, connection: Duplex): boolean;
+  /** Sees the first bytes of a connection. Returns true if they are in another protocol, and it has answered them. */
+  readonly refuseForeign?: (connection: Duplex, bytes: Buffer) => boolean;
 }
 
 interface PeerLink {
@@ -165,7 +177,12 @@ export class PeerLinks {
 
   /** Starts to handle the messages of a connection, whichever side opened it. */
   accept(connection: Duplex): PeerLink {
-    const send = openJsonChannel(this.process, connection, (message) => this.handleMessage(connection, link, message));
+    const send = openJsonChannel(
+      this.process,
+      connection,
+      (message) => this.handleMessage(connection, link, message),
+      this.handler.refuseForeign,
+    );
     const link: PeerLink = { connection, send, isGreeted: false };
     this.links.set(connection, link);
     connection.once("close", () => this.handleClose(connection, link));

@@ -10,6 +10,7 @@ import { type PeerHandler, PeerLinks, type SendValue } from "../database/peers.j
 import { requireFiles } from "../database/required-files.js";
 import { findVersionError, readDataRecord } from "./compatibility.js";
 import { type MongoSetConfig, splitHost } from "./config.js";
+import { refuseDriver } from "./drivers.js";
 import { isNewer, type MongoHeartbeat, ReplicaSetView } from "./replicaset.js";
 import type { MongoChange, MongoStore } from "./store.js";
 import { isDocument, type MongoValue } from "./values.js";
@@ -175,6 +176,8 @@ export abstract class MongoServer implements PeerHandler {
     this.isVolumeFull = false;
     if (isVolumeFull) process.reportAttempt(describeSave(process, folder, undefined));
   }
+
+  readonly refuseForeign = refuseDriver;
 
   abstract serve(message: unknown, send: SendValue, connection: Duplex): boolean;
 

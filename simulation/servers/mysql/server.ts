@@ -1,5 +1,6 @@
 /** Simulates mysqld: initializes its data directory and accounts, sets its variables, and serves clients. */
 
+import { markRefusedDriver } from "../../kernel/network/drivers.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { reportServer } from "../../kernel/server-report.js";
 import { readText } from "../../lib/io/streams.js";
@@ -135,6 +136,8 @@ function createFlavor(replica: () => MysqlReplica): SqlFlavor {
     async greet({ connection }) {
       // Send real clients an error packet (code 1040) instead of a handshake, so that they print its message.
       const body = Buffer.concat([Buffer.of(0xff, 0x10, 0x04), Buffer.from(GREETING)]);
+      // The server speaks first, so it cannot tell who has connected. Only the runtime of a real client takes note.
+      markRefusedDriver(connection.stream);
       // The packet header is a three-byte length and a sequence number.
       connection.stream.write(Buffer.concat([Buffer.of(body.length, 0, 0, 0), body, Buffer.from("\n")]));
       return true;

@@ -1,6 +1,7 @@
 /** The PostgreSQL server: its data directory, logins, and psql's backslash commands. ../README.md compares PGlite. */
 
 import { posix } from "node:path";
+import { markRefusedDriver } from "../../kernel/network/drivers.js";
 import type { Process } from "../../kernel/program.js";
 import { isConfigurationKnown, reportServer } from "../../kernel/server-report.js";
 import { isNotSimulatedError, notSimulatedMessage } from "../../kernel/unsimulated.js";
@@ -215,6 +216,7 @@ const FLAVOR: Omit<SqlFlavor, "authenticate"> = {
         stream.write(`${GREETING}\n`);
         return true;
       }
+      markRefusedDriver(stream);
       // A real client starts with an 8-byte request for encryption. Decline it, then answer the next message with an
       // error.
       if (bytes.length === 8) {

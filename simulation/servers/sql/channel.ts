@@ -9,7 +9,7 @@ import { traceCredentials } from "../../kernel/network/logins.js";
 import { type Connected, isRelayed, peerOf, serverOf, unixSocketPort } from "../../kernel/network/virtual-network.js";
 import type { Process } from "../../kernel/program.js";
 import { connectToSocketFile } from "../../kernel/unix-sockets.js";
-import { REAL_PROTOCOL_MESSAGE, REAL_SERVER_ADVICE } from "../../kernel/unsimulated.js";
+import { DRIVER_REFUSAL, REAL_PROTOCOL_MESSAGE, REAL_SERVER_ADVICE } from "../../kernel/unsimulated.js";
 import { NameResolutionError } from "../../lib/dns/failures.js";
 import { getAddressInfo } from "../../lib/dns/resolver.js";
 import { readLine } from "../../lib/io/streams.js";
@@ -67,7 +67,7 @@ export function answerConstantSelect(sql: string, isPostgres: boolean): SqlReply
 }
 
 /** Part of a server's first message. Real clients print it as an error. That packet's length must fit in one byte. */
-export const GREETING = `the wire protocol is not simulated by mockube: use the command-line client in a pod, or ${REAL_SERVER_ADVICE}`;
+export const GREETING = DRIVER_REFUSAL;
 const MAX_GREETING_LENGTH = 1000;
 const MAX_LINE_LENGTH = 64 * 1024 * 1024;
 /** How long a client waits for the greeting before concluding that the server is another program. */

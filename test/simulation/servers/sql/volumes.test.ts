@@ -178,6 +178,26 @@ describe("logins", () => {
     expect(await run(`app:a/b@${address}`)).toContain('invalid integer value "a" for connection option "port"');
   });
 
+  it.each([
+    { request: 2004, reply: 1, documentAt: 36 },
+    { request: 2013, reply: 2013, documentAt: 21 },
+  ])("MongoDB answers a driver's opcode $request with an error", async ({ request, reply, documentAt }) => {
+    const { server, containers } = databases();
+    const connection = await containers.connect((await server("mongo:8")).address, 27017);
+    // This length begins with the byte of "{", as mockube's own messages do.
+    const message = Buffer.alloc(123);
+    for (const [i, value] of [123, 7, 0, request].entries()) message.writeInt32LE(value, 4 * i);
+    connection.write(message);
+    const answer = Buffer.concat(await connection.toArray());
+    expect([0, 8, 12, documentAt].map((at) => answer.readInt32LE(at))).toEqual([
+      answer.length,
+      7,
+      reply,
+      answer.length - documentAt,
+    ]);
+    expect(String(answer)).toMatch(/errmsg.*wire protocol is not simulated by mockube.*mockube run --help/s);
+  });
+
   it("real clients are told that the protocol is not simulated", async () => {
     const { server, containers } = databases();
     for (const [image, port] of [
