@@ -24,9 +24,18 @@ interface PublishedUrls {
   readonly isInternal?: boolean;
 }
 
+const SCHEMES_BY_PORT: Readonly<Record<number, string>> = {
+  3306: "mysql",
+  5432: "postgresql",
+  6379: "redis",
+  27017: "mongodb",
+};
+
 function schemeOf({ protocol, appProtocol, name, port }: ServicePort): string {
   if (protocol === "UDP") return "udp";
-  return (appProtocol ?? name) === "https" || port === 443 ? "https" : "http";
+  const declared = appProtocol ?? name;
+  if (declared === "https" || port === 443) return "https";
+  return (declared === "http" ? undefined : SCHEMES_BY_PORT[port]) ?? "http";
 }
 
 /** kubectl forwards only TCP, and only to the pods that a selector finds. */

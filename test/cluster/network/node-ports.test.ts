@@ -104,6 +104,11 @@ describe("published node ports", () => {
     expect([await fetchHostname(SECOND), warnings.length]).toEqual(["web", 1]);
   });
 
+  it("gives the URL of a database's port that database's scheme", async () => {
+    await cluster.apply(service("cache", 0, { ports: [{ port: 6379, nodePort: FIRST }] }));
+    expect((await cluster.why("service/cache")).urls).toEqual([`redis://127.0.0.1:${FIRST}`]);
+  });
+
   it("warns about a host port that is already in use", async () => {
     await cluster.apply(service("late", SECOND));
     await pollUntil(
