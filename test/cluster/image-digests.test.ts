@@ -32,7 +32,8 @@ describe("an image with a tag and a digest", () => {
 
   it.each([
     ["example.com/shop", true],
-    ["example.com/shop:1", false],
+    ["example.com/shop:1", true],
+    ["example.com/shop:2", false],
   ])("matches the program %s: %s", async (name, matches) => {
     const programs = { [name]: { fetch: () => new Response("own program") } };
     const cluster = await run(pod("shop", { image: `example.com/shop:1${DIGEST}` }), { programs });
