@@ -164,7 +164,7 @@ export const FINDINGS = {
   ),
   Refused: finding(
     ["warning", "note"],
-    "A container is ready, but a connection, login, database command, API request, save or replication has failed [often enough](failed-operations.md#failures-in-a-ready-container), which for most is two or three times. Or the proxy of an Ingress or HTTPRoute keeps failing to connect. It is a note if a Job or pod has completed, and no success followed the failure, or if a NetworkPolicy drops DNS queries.",
+    "A container is ready, but a connection, login, database driver or command, API request, save or replication has failed [often enough](failed-operations.md#failures-in-a-ready-container), which for most is two or three times. Or the proxy of an Ingress or HTTPRoute keeps failing to connect. It is a note if a Job or pod has completed, and no success followed the failure, or if a NetworkPolicy drops DNS queries.",
   ),
   DamagedAddon: finding(
     ["warning", "note"],
