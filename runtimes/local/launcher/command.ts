@@ -5,11 +5,8 @@ import type { RunContainer } from "../messages.js";
 import { findCode, suppliesCode } from "./interpreters.js";
 import { findSingleCommand } from "./single-command.js";
 
-/** The program that a container runs, followed by `args`. */
-type CommandPlan = {
-  readonly args: readonly string[];
-} & /** `namesProgram` is set if the container starts with the name of the mapping's program. */
-(
+/** The program that a container runs, followed by `args`. `namesProgram` is set if the container names the mapping's program. */
+type CommandPlan = { readonly args: readonly string[] } & (
   | { readonly source: "mapping"; readonly namesProgram?: true }
   /** A file at this path in the container. */
   | { readonly source: "volume"; readonly program: string }

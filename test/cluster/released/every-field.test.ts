@@ -69,7 +69,7 @@ describe("the stored forms", () => {
 
   it("cover each server that keeps a setting", () => {
     expect(filesThatCall(/\b(keepSetting|keepLoaded|loadOnce|keepChanges)\(/)).toBe(
-      "httpd kept-settings master mongod redis replication server server",
+      "kept-settings main main master mongod replication server server",
     );
   });
 });
