@@ -1,5 +1,15 @@
 import type { Duplex } from "node:stream";
 
+/** The peer still receives buffered data, and its later writes fail. */
+export function closeAfterExit(connection: Duplex): void {
+  if (connection.destroyed) return;
+  const destroy = (): void => void connection.destroy();
+  connection.on("error", destroy);
+  connection.on("data", destroy);
+  connection.resume();
+  connection.end();
+}
+
 /** Tracks a container's connections, so that they can be closed when it exits, even if a program has leaked them. */
 export class ContainerConnections {
   private readonly open = new Set<Duplex>();
@@ -14,16 +24,8 @@ export class ContainerConnections {
     return [...this.open];
   }
 
-  /** Closes all connections. Peers still receive buffered data, and their later writes fail. */
   closeAll(): void {
-    for (const connection of this.open) {
-      if (connection.destroyed) continue;
-      const destroy = (): void => void connection.destroy();
-      connection.on("error", destroy);
-      connection.on("data", destroy);
-      connection.resume();
-      connection.end();
-    }
+    for (const connection of this.open) closeAfterExit(connection);
     this.open.clear();
   }
 }

@@ -136,6 +136,8 @@ export interface Process {
    * that `save` returns, because the container's log may be dropped or deleted.
    */
   saveBeforeExit(save: () => SystemError | undefined): SystemError | undefined;
+  /** @internal The signal that has ended the process. */
+  readonly endedBy: Signal | undefined;
   /** @internal Calls `cleanup` when the process ends, unless the returned function has been called before. */
   onExit(cleanup: () => void): () => void;
   /** @internal Makes a setting part of forks and snapshots while this process runs. See `images/kept-settings.ts`. */

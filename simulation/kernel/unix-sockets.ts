@@ -4,6 +4,7 @@
  */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../errors.js";
+import { connectProcess } from "./connect.js";
 import { unixSocketPort } from "./network/virtual-network.js";
 import type { Process } from "./program.js";
 
@@ -14,12 +15,12 @@ export const socketFilePort = ({ files }: Process, path: string): number => FIRS
 
 /** Throws SystemError. */
 export async function connectToSocketFile(process: Process, path: string): Promise<Duplex> {
-  const { files, machine } = process;
+  const { files } = process;
   const stat = files.stat(path);
   if (!stat.isSocket) throw new SystemError("ECONNREFUSED");
   // Only the mode counts, because a socket also works in a read-only mount.
   const { uid, gid, groups } = files.user;
   const nonOwnerBit = [gid, ...groups].includes(stat.gid) ? 0o020 : 0o002;
   if (uid !== 0 && (stat.mode & (uid === stat.uid ? 0o200 : nonOwnerBit)) === 0) throw new SystemError("EACCES");
-  return process.until(machine.network.connect("127.0.0.1", socketFilePort(process, path)));
+  return connectProcess(process, "127.0.0.1", socketFilePort(process, path));
 }

@@ -2,6 +2,7 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import { ConnectError, type NetworkAttempt } from "../../kernel/attempts.js";
+import { connectProcess } from "../../kernel/connect.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../kernel/program.js";
 import { toByteSink, toByteSource } from "../../kernel/streams/node-streams.js";
 import { requireAddresses, resolvedNameOf } from "../dns/resolver.js";
@@ -66,7 +67,7 @@ export async function openConnection(
   handshake?: NetworkAttempt["handshake"],
 ): Promise<Duplex> {
   try {
-    const connection = await process.until(process.machine.network.connect(address, port));
+    const connection = await connectProcess(process, address, port);
     process.reportAttempt({ host: address, port });
     process.trace?.onConnected(connection, port);
     return connection;

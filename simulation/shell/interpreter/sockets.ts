@@ -1,5 +1,6 @@
 /** `/dev/tcp/HOST/PORT` and `/dev/udp/HOST/PORT`, which bash opens as connections. */
 import { SystemError } from "../../errors.js";
+import { markInherited } from "../../kernel/connect.js";
 import { type Descriptor, refCounted } from "../../kernel/streams/descriptor.js";
 import { toByteSink, toByteSource } from "../../kernel/streams/node-streams.js";
 import { requireAddresses } from "../../lib/dns/resolver.js";
@@ -21,6 +22,7 @@ export async function openSocket(shell: Shell, path: string): Promise<Descriptor
         ? (await dialHost(shell.process, host, Number(port))).stream
         : await openUdpSocket(shell, host, Number(port));
     stream.on("error", () => {});
+    markInherited(stream);
     const close = (): void => {
       stream.end();
       stream.resume();
