@@ -28,7 +28,7 @@ function* checkMapping({ image, command }: ImageMapping, cwd: string, programs: 
 
 /** `server` returns the API server's URL, which is known before any container starts. */
 export function attachConfiguredMappings(
-  plane: PlaneWith<"config" | "start" | "components">,
+  plane: PlaneWith<"config" | "start" | "storage" | "components">,
   server: () => string,
 ): void {
   if (!plane.components.pods) return;
@@ -45,7 +45,10 @@ export function attachConfiguredMappings(
     const createLauncher = async (): Promise<ProcessLauncher> => {
       const { ProcessLauncher } = await import("../../runtimes/local/launcher/index.js");
       const settings = { ...mapping, cwd, server: server(), warn, outerIds: findOuterIds(plane.config.options) };
-      return new ProcessLauncher(settings, link.directTransport());
+      return new ProcessLauncher(
+        { ...settings, isShortLived: plane.storage.kind === "memory" },
+        link.directTransport(),
+      );
     };
     let launcher: Promise<ProcessLauncher> | undefined;
     const link = images.attach({ ...mapping, isForked }, (message) => {

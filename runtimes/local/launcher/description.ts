@@ -12,6 +12,8 @@ export interface RunSettings extends Omit<ImageMapping, "image"> {
   readonly namespace?: string;
   /** Set if the user's IDs differ from this process's IDs, as they do in Podman's user namespace. */
   readonly outerIds?: UserIds | undefined;
+  /** Set for a cluster in memory, such as a test's, which usually ends before the user edits a file. */
+  readonly isShortLived?: boolean;
   readonly warn: (line: string) => void;
   /** Finds the Service for which the cluster holds a TCP port of this machine. */
   readonly findServiceAt?: (port: number) => Promise<string | undefined>;

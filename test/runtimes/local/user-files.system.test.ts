@@ -87,8 +87,16 @@ describe.skipIf(!hasNamespaces() || !hasTool("kubectl"))("a command that a manif
       { args: ["-e", 'fs.rmSync("decoy")'] },
     );
     expect(exitCode).toBe(0);
-    expect(notices).toContainEqual(expect.stringContaining("set cwdAccess"));
+    expect(notices.join()).not.toContain("cwdAccess");
     expectUnchanged(cwd);
+  });
+
+  it("is said to miss edits in a cluster with a state folder", async () => {
+    const state = path.join(folderWithDecoy(), "state");
+    const { cluster, notices } = await start({ network: "host", cwd: folderWithDecoy() }, { state });
+    await cluster.apply(pod("app", script("true; true"), ONCE));
+    await exitOf(cluster, "app");
+    expect(notices).toEqual([expect.stringContaining("set cwdAccess")]);
   });
 
   it.each([
