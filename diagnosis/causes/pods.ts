@@ -102,11 +102,10 @@ function adviseOnRunningContainer(context: CheckContext, target: InspectedContai
   const { pod, container, status, field } = target;
   const killed = adviseOnKill(context, target, status.containerID);
   if (killed) return killed;
-  const heldReason = context.standInOf(pod.metadata.uid ?? "", container.name)?.heldReason;
-  if (heldReason)
+  if (context.standInOf(pod.metadata.uid ?? "", container.name)?.isHeld)
     return {
       isFailure: true,
-      cause: say`container ${container.name} of ${nameOf(pod)} is not started, because ${heldReason}`,
+      cause: say`container ${container.name} of ${nameOf(pod)} is not started, because it ran a local program when the cluster was kept, and this start has no mapping for its image`,
       failedContainer: logOf(target),
     };
   const probe = status.started ? "readinessProbe" : "startupProbe";

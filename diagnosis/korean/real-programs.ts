@@ -22,6 +22,8 @@ export const REAL_PROGRAMS: Readonly<Record<string, string>> = {
   "a resumed pod starts after the pods that were ready when its init containers ended":
     "재개되는 파드는 초기화 컨테이너가 끝났을 때 준비되어 있던 파드보다 나중에 시작됩니다",
   "each is ready, or has had a minute to become so": "각 파드가 준비되거나 1분이 지나면",
+  "container {0} of {1} is not started, because it ran a local program when the cluster was kept, and this start has no mapping for its image":
+    "{1}의 컨테이너 {0}은(는) 시작되지 않습니다. 클러스터를 보관할 때 로컬 프로그램을 실행하고 있었는데, 이번 시작에는 그 이미지의 매핑이 없습니다",
   "{0} is a simulated database, and has refused the driver of container {1}":
     "{0}은(는) 시뮬레이션되는 데이터베이스여서 컨테이너 {1}의 드라이버를 거부했습니다",
   "a driver needs a real server: use its real image (--real-images), or map its image to a command that starts a server on this machine (the run option, or --image in mockube run --help)":

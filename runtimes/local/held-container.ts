@@ -17,5 +17,5 @@ export const HELD_CONTAINER: StandIn = Object.assign<StandIn, Partial<StandIn>>(
     await process.stderr.write(`${LAUNCHER_PREFIX}this container is not started, because ${HELD_REASON}\n`);
     return process.until(stopped.promise);
   },
-  { isMappedImage: true, heldReason: HELD_REASON, mayListen: () => false },
+  { isMappedImage: true, isHeld: true, mayListen: () => false },
 );

@@ -185,8 +185,8 @@ export interface StandIn {
   readonly mapping?: MappingSummary;
   /** What a mapped image's process runs, once it has started. Variables are not expanded. */
   commandLine?: readonly string[];
-  /** Set if no process will start, with the reason. */
-  readonly heldReason?: string;
+  /** Set if no process will start, because a kept cluster lacks its mapping. */
+  readonly isHeld?: boolean;
   /** False while the process is known to have no TCP port. */
   mayListen?(): boolean;
 }
