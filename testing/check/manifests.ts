@@ -38,7 +38,7 @@ const MANIFEST_KEYS = ["apiVersion", "kind", "metadata"];
 const EXAMPLE_FILE = /(^|[._-])(example|sample|template|dist)[._-]/i;
 
 const looksLikeManifest = (text: string): boolean =>
-  MANIFEST_KEYS.filter((key) => new RegExp(`^(\\s*")?${key}"?\\s*:`, "m").test(text)).length > 1;
+  MANIFEST_KEYS.filter((key) => new RegExp(`(^|^\\s*"|[{,]\\s*"?)${key}"?\\s*:`, "m").test(text)).length > 1;
 
 async function readManifestFile(file: string, content: Buffer, notes: RenderNotes): Promise<DefinedObject[]> {
   const skip = (what: string): [] => {

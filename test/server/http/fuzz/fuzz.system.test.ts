@@ -64,7 +64,10 @@ async function fuzz(seed: number, count: number): Promise<void> {
       expect.fail(`${internal.map(({ error }) => (error as Error).stack).join("\n")}\n${what()}`);
     if (performance.now() - begun > HANG_MS) expect.fail(`${performance.now() - begun} ms: ${what()}`);
     if (answer.statusCode < 500) continue;
-    const message = messageOf(answer.rawPayload, String(answer.headers["content-type"]));
+    // The answer to HEAD has no body, so GET shows its message.
+    const { rawPayload, headers } =
+      request.method === "HEAD" ? await app.inject({ ...request, method: "GET" }) : answer;
+    const message = messageOf(rawPayload, String(headers["content-type"]));
     if (message === undefined || !ALLOWED.some((rule) => rule.test(message))) expect.fail(what());
   }
   expect(Object.keys(Object.prototype)).toEqual([]);
