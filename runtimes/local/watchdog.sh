@@ -3,15 +3,16 @@
 # Reads a line with the PID and an optional process group, and exits if a second line arrives.
 # If its input closes instead, mockube has died. The script then sends SIGTERM, and SIGKILL after the kubelet's minimum
 # grace period. Each process gets SIGTERM only once, because a second one often aborts a graceful shutdown. Last, it
-# removes the temporary folder, which has copies of Secrets.
+# removes the temporary folder, which has copies of Secrets. The variable `id` has the value of the process's mark.
 trap '' HUP TERM
-read -r pid group || exit
+# A new process keeps the input open until its exec. So if no line arrives, it either has the mark or does not exist.
+read -r pid group || pid=$(grep -l "MOCKUBE_WATCHDOG=${id:?}" /proc/[0-9]*/environ | cut -d/ -f3)
 read -r _ && exit
 tree() {
   echo "$1"
   for child in $(cat /proc/"$1"/task/*/children || pgrep -P "$1"); do tree "$child"; done
 }
-pids=$(tree "$pid")
+pids=$(for each in $pid; do tree "$each"; done)
 kill -s TERM -- ${group:-$pids}
 is_running() {
   for each in $group $pids; do kill -s 0 -- "$each" && return; done

@@ -3,7 +3,7 @@
  * parent-death signal.
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import { createHash } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { listCommandLines } from "../common/process-tree.js";
 import SCRIPT from "./watchdog.sh" with { type: "text" };
@@ -39,15 +39,19 @@ export async function waitForAbandonedProcesses(volumes: readonly string[]): Pro
  * Starts a process with a watchdog, which stops it and its descendants if mockube dies. The watchdog is dismissed when
  * the process has exited and closed its output. Set `isGroupLeader` if the process is spawned with `detached`. Windows
  * has no watchdog. There, libuv's job object ends the process with mockube, but not its descendants.
+ *
+ * `start` must add `mark` to the environment. If mockube dies before it has passed on the PID, the watchdog finds the
+ * process by that variable, although only on Linux.
  */
 export function withWatchdog<T extends ChildProcess>(
-  start: () => T,
+  start: (mark: NodeJS.ProcessEnv) => T,
   { isGroupLeader, files }: { readonly isGroupLeader?: boolean; readonly files?: WatchedFiles } = {},
 ): T {
-  if (process.platform === "win32") return start();
+  if (process.platform === "win32") return start({});
+  const id = randomUUID();
   // Detach the watchdog, so that a signal to mockube's process group does not reach it.
   const watchdog = spawn("/bin/sh", ["-c", SCRIPT, NAME, String(process.pid), ...(files?.volumes.map(tagOf) ?? [])], {
-    env: { PATH: process.env.PATH, MOCKUBE_WATCHED_FOLDER: files?.temporaryFolder },
+    env: { PATH: process.env.PATH, MOCKUBE_WATCHED_FOLDER: files?.temporaryFolder, id },
     cwd: "/",
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,
@@ -58,9 +62,9 @@ export function withWatchdog<T extends ChildProcess>(
 
   let child: T | undefined;
   try {
-    child = start();
+    child = start({ MOCKUBE_WATCHDOG: id });
   } finally {
-    if (child?.pid === undefined) watchdog.stdin.end();
+    if (child?.pid === undefined) watchdog.stdin.end("\n\n");
   }
   if (child.pid !== undefined) {
     watchdog.stdin.write(isGroupLeader ? `${child.pid} -${child.pid}\n` : `${child.pid}\n`);

@@ -52,7 +52,9 @@ export async function runProgram(
   { kubeconfig, input, signal }: RunProgramOptions = {},
 ): Promise<ProgramResult> {
   const env = program === "git" ? process.env : isolatedEnvironment(scratch, kubeconfig);
-  const child = withWatchdog(() => spawn(program, args, { env, signal, killSignal: "SIGKILL" }));
+  const child = withWatchdog((mark) =>
+    spawn(program, args, { env: { ...env, ...mark }, signal, killSignal: "SIGKILL" }),
+  );
   child.stdin?.on("error", () => {}).end(input);
   const exited = new Promise<number | null>((resolve, reject) => {
     child.on("close", resolve).on("error", ({ code, message }: NodeJS.ErrnoException) => {

@@ -192,7 +192,7 @@ export function runInTerminal(
   cwd?: string,
 ): Promise<number> {
   return new Promise((resolve, reject) => {
-    const child = withWatchdog(() => spawn(command, args, { stdio: "inherit", env, cwd }));
+    const child = withWatchdog((mark) => spawn(command, args, { stdio: "inherit", env: { ...env, ...mark }, cwd }));
     const stopForwarding = forwardSignals(child);
     child.on("error", (error: NodeJS.ErrnoException) => {
       stopForwarding();

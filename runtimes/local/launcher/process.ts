@@ -84,9 +84,10 @@ export async function startProcess(launch: ProcessLaunch, onOutput: OutputHandle
   const stdio = [stdin, ...OUTPUT_STREAMS.map((_, i) => pipes?.[i].writer ?? ("pipe" as const))];
   // Use a separate process group. Otherwise the process would get Ctrl-C from both the terminal and mockube, and a
   // second signal aborts controller-runtime's graceful shutdown.
-  const start = () => {
+  const start = (mark: NodeJS.ProcessEnv) => {
     try {
-      return withoutGuards(() => spawn(argv[0], argv.slice(1), { env, cwd, stdio, detached: hasGroups }));
+      const options = { env: { ...env, ...mark }, cwd, stdio, detached: hasGroups };
+      return withoutGuards(() => spawn(argv[0], argv.slice(1), options));
     } finally {
       for (const { writer } of pipes ?? []) closeSync(writer);
     }

@@ -127,8 +127,8 @@ describe.runIf(hasTool("kubectl") && hasTool("helm") && process.platform !== "wi
   it.each(["SIGINT", "SIGTERM", "SIGKILL"] as const)("leaves no process and no folder after %s", async (signal) => {
     const project = createProject(chart(deployment()));
     const pidFile = path.join(project.home, "pid");
-    // This Helm renders as usual, and hangs when the cluster is running. Its input ends once the watchdog knows its PID.
-    const script = `#!/bin/sh\n[ "$1" = template ] && PATH=\${PATH#*:} exec helm "$@"\ncat >/dev/null\necho $$ > '${pidFile}'\nexec sleep 1000\n`;
+    // This Helm renders as usual, and hangs when the cluster is running.
+    const script = `#!/bin/sh\n[ "$1" = template ] && PATH=\${PATH#*:} exec helm "$@"\necho $$ > '${pidFile}'\nexec sleep 1000\n`;
     writeFileSync(path.join(project.home, "helm"), script, { mode: 0o755 });
     const check = project.start("chart", { env: { PATH: `${project.home}:${process.env.PATH}` } });
     const patience = { timeout: 60_000 };

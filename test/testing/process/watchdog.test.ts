@@ -1,4 +1,7 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import path from "node:path";
+import { text } from "node:stream/consumers";
 import { beforeAll, describe, expect, it } from "vitest";
 import { buildOnce, mockube } from "../../cli/mockube.js";
 
@@ -14,5 +17,22 @@ describe.skipIf(process.platform === "win32")("the watchdog of mockube exec", ()
     exec.kill("SIGKILL");
     // the output ends when the last process that inherited it has exited
     expect(await exec.ended).toMatchObject({ code: "SIGKILL", stdout: "ready\nterminated\n" });
+  });
+});
+
+describe.runIf(process.platform === "linux")("a watchdog that has not been told the PID yet", () => {
+  it.each([false, true])("stops the process after kill -9, if isGroupLeader is %s", async (isGroupLeader) => {
+    const program = `
+      import { spawn } from "node:child_process";
+      import { withWatchdog } from "./runtimes/local/watchdog.ts";
+      withWatchdog((mark) => {
+        const options = { env: { ...process.env, ...mark }, stdio: "inherit", detached: ${isGroupLeader} };
+        spawn("sh", ["-c", "sleep 15; echo survived"], options);
+        process.kill(process.pid, "SIGKILL");
+      }, { isGroupLeader: ${isGroupLeader} });`;
+    const args = ["--import", "./test/support/loader/register.mjs", "--input-type=module", "--eval", program];
+    const parent = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
+    // the output ends when the last process that inherited it has exited
+    expect(await Promise.all([text(parent.stdout), once(parent, "exit")])).toEqual(["", [null, "SIGKILL"]]);
   });
 });
