@@ -115,3 +115,6 @@ export const getFlagList = (flags: EnvtestFlags, name: string): readonly string[
 
 export const getAuthorizationModes = (flags: EnvtestFlags): readonly string[] =>
   getFlagList(flags, "authorization-mode") ?? ["AlwaysAllow"];
+
+/** Whether the value of a boolean flag is true. Source: strconv.ParseBool. */
+export const isTrue = (value: string): boolean => /^(1|t|true)$/i.test(value.trim());

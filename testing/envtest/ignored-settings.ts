@@ -3,7 +3,14 @@
 import { type GateSettings, parseGateSettings, toGateOverrides } from "../../api/kinds/releases/gate-overrides.js";
 import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
 import { unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
-import { type EnvtestFlags, getAuthorizationModes, getFlagDefaults, getFlagList, getFlagValue } from "./arguments.js";
+import {
+  type EnvtestFlags,
+  getAuthorizationModes,
+  getFlagDefaults,
+  getFlagList,
+  getFlagValue,
+  isTrue,
+} from "./arguments.js";
 
 /** The flags that mockube fully implements. */
 const APPLIED = [
@@ -17,8 +24,6 @@ const APPLIED = [
 const IRRELEVANT = /^(v|vmodule|log-.*|logging-format|(contention-)?profiling|etcd-(servers|\w+file|.*-timeout))$/;
 /** Switches that are off in kube-apiserver by default, and always on in mockube. */
 const ALWAYS_ON = ["allow-privileged", "enable-bootstrap-token-auth"];
-
-const isTrue = (value: string): boolean => /^(1|t|true)$/i.test(value.trim());
 
 /** Whether mockube can apply a setting such as `Gate=true` or `kube:Gate=true`. */
 function isSupportedGate(setting: string, version: KubernetesVersion): boolean {
@@ -42,8 +47,8 @@ function ignoredValues(flags: EnvtestFlags, name: string, version: KubernetesVer
   const list = getFlagList(flags, name) ?? [];
   switch (name) {
     case "anonymous-auth":
-      // Anonymous access is on, unless AlwaysAllow turns it off.
-      return isTrue(value) === getAuthorizationModes(flags).includes("AlwaysAllow") ? [value] : [];
+      // AlwaysAllow turns anonymous access off.
+      return isTrue(value) && getAuthorizationModes(flags).includes("AlwaysAllow") ? [value] : [];
     case "feature-gates":
       return list.filter((setting) => !isSupportedGate(setting, version));
     case "runtime-config":

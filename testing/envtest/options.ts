@@ -8,7 +8,14 @@ import { loadAdmissionSettings } from "../../cluster/options/admission-config.js
 import { AUTHORIZATION_MODES, type AuthorizationMode } from "../../cluster/options/index.js";
 import { readTokenFile } from "../../server/auth/token-file.js";
 import { validatePluginFlags } from "../../server/pipeline/admission/plugin-flags.js";
-import { type EnvtestFlags, getAuthorizationModes, getFlagDefaults, getFlagList, getFlagValue } from "./arguments.js";
+import {
+  type EnvtestFlags,
+  getAuthorizationModes,
+  getFlagDefaults,
+  getFlagList,
+  getFlagValue,
+  isTrue,
+} from "./arguments.js";
 
 /**
  * Converts the supported kube-apiserver flags to cluster options. Relative paths are resolved against `cwd`. Throws
@@ -46,6 +53,7 @@ export async function toClusterOptions(
       (getFlagValue(flags, "service-cluster-ip-range") || "10.0.0.0/24").split(","),
     ),
     authorization: chooseAuthorizationMode(modes),
+    anonymousAuth: isTrue(getFlagValue(flags, "anonymous-auth") ?? "true"),
     tokens: tokenFile ? readTokenFile(readFileSync(tokenFile), tokenFile) : undefined,
     admission: await loadAdmissionSettings(pathFlag("admission-control-config-file"), warn, admission),
     clientCaFile: pathFlag("client-ca-file"),

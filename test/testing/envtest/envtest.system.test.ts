@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { generateCertificates } from "../../../server/auth/ca.js";
 import { buildOnce, run } from "../../cli/mockube.js";
 import { freePort, hasIpv6 } from "../../support/ports.js";
@@ -285,6 +285,27 @@ describe("the envtest launcher", () => {
     } finally {
       for (const program of programs) if (program.kill()) await once(program, "exit");
     }
+  });
+  it.each([
+    [true, 200],
+    [false, 401],
+  ])("with --anonymous-auth=%s, answers an anonymous request for the version with %d", async (anonymous, code) => {
+    const [store, port] = [`http://127.0.0.1:${await freePort()}`, await freePort()];
+    const flags = [`--etcd-servers=${store}`, `--secure-port=${port}`, `--cert-dir=${certificates}`];
+    const programs = [
+      spawn(path.join(assets, "etcd"), [`--listen-client-urls=${store}`, `--data-dir=${dir}/anonymous-${anonymous}`]),
+      spawn(path.join(assets, "kube-apiserver"), [
+        ...flags,
+        "--authorization-mode=RBAC",
+        `--anonymous-auth=${anonymous}`,
+      ]),
+    ];
+    onTestFinished(async () => {
+      for (const program of programs.toReversed()) if (program.kill()) await once(program, "exit");
+    });
+    await expect
+      .poll(async () => (await request(`https://127.0.0.1:${port}/version`, "GET", undefined, {})).code)
+      .toBe(code);
   });
   it("applies the node port range, and warns about ignored flags on stderr and in the first response", async () => {
     const running = await suite([

@@ -63,9 +63,14 @@ export async function startSuite(
   };
 }
 
-export const request = (url: string, method: string, body?: object): Promise<Answer> =>
+export const request = (
+  url: string,
+  method: string,
+  body?: object,
+  credentials: object = { authorization: "Bearer secret" },
+): Promise<Answer> =>
   new Promise((resolve, reject) => {
-    const headers = { authorization: "Bearer secret", "content-type": "application/json" };
+    const headers = { ...credentials, "content-type": "application/json" };
     const request = https.request(url, { method, headers, rejectUnauthorized: false, agent: false }, (response) => {
       let text = "";
       response.setEncoding("utf8").on("data", (more: string) => {

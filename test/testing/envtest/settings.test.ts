@@ -37,7 +37,7 @@ describe("the envtest launcher", () => {
 
   it.each([
     { mode: "RBAC", anonymous: true, count: 0 },
-    { mode: "RBAC", anonymous: false, count: 1 },
+    { mode: "RBAC", anonymous: false, count: 0 },
     { mode: "RBAC,AlwaysAllow", anonymous: true, count: 1 },
     { mode: "AlwaysAllow", anonymous: false, count: 0 },
   ])("has $count warnings about --anonymous-auth=$anonymous under $mode", ({ mode, anonymous, count }) => {
