@@ -78,6 +78,9 @@ export function sandboxCommandLine(
 const ALLOWED_VARIABLE = /^(?:HOME|TERM|TMPDIR|EDITOR|NO_COLOR|KUBE\w*|HELM_\w+)=|^(?:LANG|LC_\w+)=[\w.@-]*$/;
 
 export const sandboxEnvironment = (env: Readonly<Record<string, string>>): Record<string, string> => ({
+  // Before 1.34, kubectl can read a WebSocket message before it has created its streams, and then discards the output.
+  // That happens on a busy machine. Source: readyChan in client-go's remotecommand/websocket.go.
+  KUBECTL_REMOTE_COMMAND_WEBSOCKETS: "false",
   ...Object.fromEntries(Object.entries(env).filter(([name, value]) => ALLOWED_VARIABLE.test(`${name}=${value}`))),
   PATH: "/bin",
   // Helm runs WebAssembly plugins in its own process, which the seccomp filter would not prevent.

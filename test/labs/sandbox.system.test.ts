@@ -145,16 +145,20 @@ describeSandboxed("a learner's kubectl", () => {
     // the shell has folders that the sandbox does not have
     expect(await kubectl("get pods -o name", { cwd: "/var/log" })).toEqual({ text: "pod/web\n", code: 0 });
   });
+  it("runs commands in pods over SPDY, unless the learner asks for WebSocket", async () => {
+    const exec = "exec -v=6 web -- true";
+    expect((await kubectl(exec)).text).toMatch(/POST.*\/web\/exec/);
+    expect((await kubectl(exec, { env: { KUBECTL_REMOTE_COMMAND_WEBSOCKETS: "true" } })).text).toMatch(
+      /GET.*\/web\/exec/,
+    );
+  });
   it("gets a TTY of the requested size, and exits on Ctrl-C", async () => {
     const terminal = { columns: 81, rows: 21 };
-    // Use SPDY. On a busy machine, kubectl can read a WebSocket message before it has created its streams, and then
-    // prints "Unknown stream id".
-    const env = { KUBECTL_REMOTE_COMMAND_WEBSOCKETS: "false" };
     // kubectl sends the size on a stream of its own, so the command may start with the default size.
     const script = 'while [ "$(stty size)" = "24 80" ]; do sleep 0.1; done; stty size';
     const printSize = ["exec", "-it", "web", "--", "sh", "-c", script];
-    expect(await kubectl(printSize, { terminal, env })).toEqual({ text: "21 81\r\n", code: 0 });
-    const shell = await start("exec -it web -- sh", { terminal, env });
+    expect(await kubectl(printSize, { terminal })).toEqual({ text: "21 81\r\n", code: 0 });
+    const shell = await start("exec -it web -- sh", { terminal });
     expect(await speaks(shell)).toContain("# ");
     shell.write(Buffer.from("od -An -tx1; exit 3\n"));
     shell.write(Buffer.from([0xc3, 0xa9, 0x0a, 0x04]));
