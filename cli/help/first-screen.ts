@@ -2,7 +2,10 @@
 export const FIRST_SCREEN = [
   "mockube runs a Kubernetes cluster in one process, without Docker.",
   "",
-  "Start a cluster. It prints the command that points kubectl at it:",
+  "  mockube exec                open your shell on a temporary cluster",
+  "  mockube check PATH          check a chart or manifests, and their upgrade",
+  "",
+  "Or start a cluster that is saved. It prints the command that points kubectl at it:",
   "  mockube up --environment local",
   "",
   "Then, in a second terminal:",

@@ -171,7 +171,7 @@ export const FINDINGS = {
     "`kube-dns`, or the CoreDNS or kube-proxy of `kind-full`, is missing or changed, so on a real cluster the running pods would lack DNS or Services. It is a note if another DaemonSet may have replaced kube-proxy.",
   ),
   InvalidCorefile: finding(["warning"], "DNS has rejected the Corefile in ConfigMap `kube-system/coredns`."),
-  WriteLoop: finding(["warning"], "A client [keeps changing a field](../testing.md#find-write-loops)."),
+  WriteLoop: finding(["warning"], "A client [keeps changing a field](testing.md#write-loops)."),
   DanglingReference: finding(
     ["error", "warning", "note"],
     "A [field names](check.md#references) an object, key, file, port or listener that does not exist, or lacks a ReferenceGrant. It is an error if no run of a CronJob can start. It is a warning for a key that pods require, and for a port or listener, unless a NetworkPolicy also opens other ports. It is a warning too if a Gateway's or route's condition confirms it, or if there is a near miss: a typo, a prefix, or the same name in another namespace or kind. Also a warning for a `$(NAME)` in `env` that is defined further down, and for the Service of a webhook with `failurePolicy: Fail`.",

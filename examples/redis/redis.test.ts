@@ -17,9 +17,8 @@ describe("one main and its replicas", () => {
     expect(await redis("redis-2", "GET", "city")).toBe("Oslo");
     expect(await redis("redis-2", "SET", "city", "Bergen")).toContain("READONLY");
 
-    const { metadata } = await cluster.get("pod/redis-0");
-    await cluster.client.resource({ group: "", version: "v1", resource: "pods" }).delete("default", "redis-0");
-    await cluster.wait("pod/redis-0", (pod) => pod?.metadata.uid !== metadata.uid && pod?.status?.phase === "Running");
+    await cluster.delete("pod/redis-0");
+    await cluster.wait("pod/redis-0", "ready");
     expect(await redis("redis-0", "GET", "city")).toBe("Oslo");
     expect(await redis("redis-0", "SET", "city", "Tromso")).toBe("OK");
     expect(await redis("redis-0", "WAIT", "2", "5000")).toBe("2");

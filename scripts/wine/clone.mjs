@@ -44,11 +44,10 @@ async function withServer([program, ...args], ready, use) {
   await use(found).finally(() => child.kill() && exited);
 }
 
-/** The README's start command also builds the clone. */
+/** The start script also builds the clone. There is no terminal here for the README's shell, so it runs `up`. */
 async function readme() {
   const text = readFileSync("README.md", "utf8");
-  const [, start = ""] = /```sh start\s+(.*)/.exec(text) ?? [];
-  await withServer(start.split(" "), /DNS +(\S+).*KUBECONFIG/s, async (dnsServer) => {
+  await withServer(["node", "scripts/start.mjs"], /DNS +(\S+).*KUBECONFIG/s, async (dnsServer) => {
     const commands = text.match(/(?<=^\$ )(?:kubectl|mockube) .*/gm) ?? [];
     const wordsOf = (/** @type {string} */ command) =>
       command

@@ -256,8 +256,11 @@ it("follows the first screen, and the replacements for minikube's network comman
   const { output, isSuccess } = await shell("mockube");
   expect(isSuccess).toBe(false);
   const commands = output.match(/(?<=^ {2})mockube(?: \S+)+/gm) ?? [];
-  const [up, ui, url, why, down, course, help] = commands.map((line) => line.replace("NAME", "web"));
-  expect(commands).toHaveLength(7);
+  const [exec, check, up, ui, url, why, down, course, help] = commands.map((line) => line.replace("NAME", "web"));
+  expect(commands).toHaveLength(9);
+  // The shell itself needs a terminal, which test/cli/commands/exec-shell gives it.
+  expect(await paste(`${exec} -- printenv KUBECONFIG`)).toContain("kubeconfig");
+  expect(await paste(check.replace("PATH", "web.json"))).toContain("passed: web.json");
   await paste(`${up} -d --port 0 --dns-port 0 --page-port 0 --publish-ingress 0 --from web.json`);
   expect(await adviceOf("mockube dashboard", "ui")).toBe(ui);
   const page = await paste(`${ui} --no-open`);

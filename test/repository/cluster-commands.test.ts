@@ -67,7 +67,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "cli/commands/exec/index.ts": "kubectl get",
     "cli/commands/fault.ts": "mockube fault, mockube fault",
     "cli/help/common-flags.ts": "mockube $",
-    "cli/help/first-screen.ts": "mockube ui, mockube url, mockube why, mockube down",
+    "cli/help/first-screen.ts": "mockube check, mockube ui, mockube url, mockube why, mockube down",
     "cli/help/host-examples.ts": "mockube kubeconfig",
     "cli/commands/node/index.ts": "mockube fault",
     "cli/commands/snapshot.ts": "mockube snapshot, mockube snapshot",

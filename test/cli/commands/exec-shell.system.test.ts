@@ -4,9 +4,13 @@ import path from "node:path";
 import { spawn } from "@lydell/node-pty";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { findProgram } from "../../../scripts/bench/program.js";
+import { blocksOf, normal } from "../../docs/commands/markdown.js";
+import { read } from "../../repository/files.js";
 import { scratch } from "../../storage/helpers.js";
 import { hasTool } from "../../support/tools.js";
 import { buildOnce } from "../mockube.js";
+
+const README_BANNER = blocksOf(read("README.md"))[1].lines.map(normal);
 
 /** Runs `mockube exec` in a terminal, for a user whose startup files choose another cluster. */
 function openTerminal(SHELL: string, ...args: string[]) {
@@ -37,6 +41,7 @@ describe.runIf(hasTool("kubectl") && hasTool("zsh"))("mockube exec without a com
   it.each(["bash", "zsh", "/bin/an-unknown-shell"])("gives a user of %s a cluster until they leave", async (shell) => {
     const terminal = openTerminal(findProgram(shell) ?? shell);
     const url = await terminal.shows(/web UI +(http\S+)\s+The cluster and its data end with this shell/);
+    expect((await terminal.shows(/(This shell.*?exit)/s)).split("\r\n").map(normal)).toEqual(README_BANNER);
     expect((await fetch(url)).status).toBe(200);
     terminal.type('kubectl get nodes -o name; echo "page=$(mockube ui --no-open)"; echo "file=$KUBECONFIG"');
     await terminal.shows(/node\/node-0/);

@@ -46,7 +46,8 @@ describe.skipIf(!canRunPowerShell)("in PowerShell", () => {
   it.each(["README.md", "docs/getting-started.md", "docs/tutorials.md"])("follows %s", async (document) => {
     const { home, run } = createPowerShell(main());
     const steps = powerShellSteps(read(document));
-    expect(read(document)).toContain(SELECT_CLUSTER);
+    // The README's shell has its cluster already.
+    if (document !== "README.md") expect(read(document)).toContain(SELECT_CLUSTER);
     const cluster = mockube("up --environment local --pace instant --port 0 --dns-port 0".split(" "), {
       env: { HOME: home },
     });

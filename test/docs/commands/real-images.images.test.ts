@@ -14,7 +14,7 @@ describe("the examples of real images", { timeout: 600_000 }, () => {
 
   it("forks PostgreSQL for each test", () => {
     symlinkSync(`${ROOT}/node_modules/pg`, `${project.folder}/node_modules/pg`);
-    const code = marked(read("docs/what-runs.md"), "js vitest") ?? "";
+    const code = marked(read("docs/reference/real-images.md"), "js vitest") ?? "";
     expect(project.run("db.test.mjs", code, ...VITEST)).toMatch(/Tests +2 passed/);
   });
 

@@ -9,7 +9,7 @@ import { projectFiles, ROOT, read } from "../../repository/files.js";
 import { freePort } from "../../support/ports.js";
 import { hasTool, type Tool } from "../../support/tools.js";
 import { WAIT_MS, waitFor } from "../../support/wait-for.js";
-import { blocksOf, marked, normal, type Step, stepsOf } from "./markdown.js";
+import { marked, normal, type Step, stepsOf } from "./markdown.js";
 import { type RunningWatch, startWatch } from "./watch.js";
 
 export const DOCUMENTS = projectFiles().filter((f) => f.endsWith(".md"));
@@ -29,8 +29,10 @@ const missingFor = (command: string): Tool[] =>
 /** Later commands depend on what kubectl changes. The other programs can be left out. */
 const blocksLaterCommands = (tool: Tool): boolean => tool === "kubectl";
 
-const README_FLAGS = marked(read("README.md"), "sh start")?.replace("node scripts/start.mjs ", "").split(" ") ?? [];
-const README_MANIFEST = "examples/statefulset/web.yaml";
+const flagsOf = (document: string): string[] | undefined => marked(read(document), "sh cluster")?.split(" ").slice(2);
+/** These flags give the cluster of `mockube exec`, which the README opens. */
+const README_FLAGS = ["--pace", "instant"];
+const DEFAULT_FLAGS = flagsOf("docs/README.md") ?? [];
 const nameOf = (flags: readonly string[]): string | undefined => (flags[0] === "--name" ? flags[1] : undefined);
 const kubeconfigOf = (name: string | undefined): string => `.mockube/${name ? `clusters/${name}/` : ""}kubeconfig`;
 
@@ -51,6 +53,7 @@ async function build(flags: readonly string[]): Promise<Stage> {
   for (const port of flags.join(" ").match(PUBLISHED_PORT) ?? []) ports.set(port, await freePort());
   const withFreePorts = (text: string): string => text.replace(PUBLISHED_PORT, (port) => `${ports.get(port) ?? port}`);
   const cluster = mockube(["up", ...flags.map(withFreePorts), "--port", "0", "--dns-port", "0"], {
+    cwd: ROOT,
     env: { HOME: home },
   });
   const dns = (await cluster.shows(/DNS +127\.0\.0\.1:(\d+)[\s\S]*export KUBECONFIG=/))[1];
@@ -92,17 +95,17 @@ class Stages {
   }
 }
 
-/** Runs a document's commands in order, against its own cluster or the cluster that the README leaves. */
+/** Runs a document's commands in order, against its own cluster or the one that docs/README.md starts. */
 function tour(document: string, stages: Stages): void {
   const text = read(document);
-  const flags = marked(text, "sh cluster")?.split(" ").slice(2) ?? README_FLAGS;
+  const flags = document === "README.md" ? README_FLAGS : (flagsOf(document) ?? DEFAULT_FLAGS);
   const name = nameOf(flags);
-  const followsReadme = !name && !TOURS.readme.test(document);
+  const startsEmpty = name || TOURS.readme.test(document);
   let stage: Stage;
   let env: NodeJS.ProcessEnv;
 
   beforeAll(async () => {
-    stage = await stages.find(followsReadme ? [...flags, "--from", path.join(ROOT, README_MANIFEST)] : flags);
+    stage = await stages.find(startsEmpty ? flags : DEFAULT_FLAGS);
     const { home } = stage;
     env = {
       ...process.env,
@@ -112,19 +115,12 @@ function tour(document: string, stages: Stages): void {
     };
   });
 
-  it("uses the README's cluster, or selects a cluster that is named after it", () => {
-    if (!name) return expect(flags).toEqual(README_FLAGS);
+  it("uses the default cluster, or selects a cluster that is named after it", () => {
+    if (!name) return expect([README_FLAGS, DEFAULT_FLAGS, DEFAULT_FLAGS.slice(0, 2)]).toContainEqual(flags);
     expect(document).toContain(name);
     expect(text).toContain(`export KUBECONFIG=~/${kubeconfigOf(name)}`);
   });
 
-  const start = blocksOf(text).findIndex((b) => b.info === "sh start");
-  if (start >= 0)
-    it("shows the real startup output", () => {
-      expect(blocksOf(text)[start + 1].lines.map(normal)).toEqual(
-        stage.cluster.output().trimEnd().split("\n").map(normal),
-      );
-    });
   let isBlocked = false;
   let watch: RunningWatch | undefined;
   afterAll(() => watch?.stop());
