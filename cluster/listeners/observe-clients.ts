@@ -1,7 +1,7 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { canAdvance } from "../../client/clock/clock.js";
-import { isInProcessSocket } from "../../server/http/tls-terminator.js";
+import { isInProcessSocket } from "../../server/transport/connection.js";
 import type { ClusterTime } from "../plane/types.js";
 import { isSkipping } from "../time/skipping/clock.js";
 

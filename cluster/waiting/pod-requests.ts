@@ -6,7 +6,7 @@ import type { Client, ResourceRef } from "../../client/client.js";
 import { interceptClient } from "../../client/interceptor.js";
 import { boundPodOf } from "../../server/auth/serviceaccounts/claims.js";
 import type { ResourceRequest } from "../../server/http/handlers/call.js";
-import { isInProcessSocket } from "../../server/http/tls-terminator.js";
+import { isInProcessSocket } from "../../server/transport/connection.js";
 import type { PlaneWith } from "../plane/types.js";
 
 type GatedPlane = PlaneWith<"storage" | "time" | "components">;

@@ -63,6 +63,7 @@ import { type NegotiatedMediaType, negotiate } from "./negotiate.js";
 import type { NonResourceHandler } from "./non-resource-request.js";
 import { applyFlowControl, sendTooManyRequests } from "./priority-and-fairness.js";
 import { sendStatus } from "./respond.js";
+import { WatchBatcher } from "./watch-batcher.js";
 
 export interface AppOptions {
   readonly services: Services;
@@ -128,6 +129,7 @@ export function createServerContext(options: AppOptions): ServerContext {
       services: options.services,
       clock: options.clock,
       openStreams,
+      watchBatcher: new WatchBatcher(() => options.services.store.hasQueuedWrites === true),
       streamingRuntime: options.streamingRuntime,
       faults: options.faults,
       metrics: options.serverMetrics?.requests,

@@ -20,6 +20,7 @@ import {
   configureConnections,
   handleClientError,
   isPlainHttp,
+  markInProcess,
   NOT_TLS,
 } from "../transport/connection.js";
 import { type TlsOptions, tlsSettings, trackClientCertificates } from "../transport/tls.js";
@@ -43,12 +44,6 @@ export interface TlsTerminator {
 
 /** A connection within the process that has addresses like a socket. */
 export type InProcessConnection = Duplex & Pick<Socket, "remoteAddress" | "remotePort">;
-
-const inProcessSockets = new WeakSet<Socket>();
-
-/** Whether a socket belongs to an in-process connection, as opposed to one over the machine's network. */
-export const isInProcessSocket = (socket: Socket | undefined): boolean =>
-  socket !== undefined && inProcessSockets.has(socket);
 
 /**
  * Returns a function that provides the TLS context. Creating a context is slow, so it is reused until the client CAs
@@ -97,7 +92,7 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
       const { remoteAddress, remotePort } = connection;
       Object.defineProperties(socket, { remoteAddress: { value: remoteAddress }, remotePort: { value: remotePort } });
       serversBySocket.set(socket, { server });
-      inProcessSockets.add(socket);
+      markInProcess(socket);
 
       const onHandshakeError = (error: Error): void => {
         if (isPlainHttp(error)) connection.end(NOT_TLS);

@@ -111,3 +111,11 @@ export function superviseHandshakes(server: Server): void {
     for (const socket of sockets) socket.destroy();
   };
 }
+
+const inProcessSockets = new WeakSet<Socket>();
+
+export const markInProcess = (socket: Socket): void => void inProcessSockets.add(socket);
+
+/** Whether a socket belongs to an in-process connection, as opposed to one over the machine's network. */
+export const isInProcessSocket = (socket: Socket | undefined): boolean =>
+  socket !== undefined && inProcessSockets.has(socket);

@@ -21,12 +21,14 @@ import { negotiate } from "../negotiate.js";
 import type { WriteQuery } from "../query.js";
 import { parseIncludeObject, type ResponseOptions, sendResponse } from "../respond.js";
 import { Warnings } from "../warnings.js";
+import type { WatchBatcher } from "../watch-batcher.js";
 
 export interface DispatchServices {
   readonly services: Services;
   readonly clock: StreamClock;
   /** A function for each open stream that ends it. They are called when the server closes. */
   readonly openStreams: Set<() => void>;
+  readonly watchBatcher: WatchBatcher;
   /** Access to running containers, for logs, exec and proxying. */
   readonly streamingRuntime?: StreamingRuntime;
   readonly faults?: RequestFaults;

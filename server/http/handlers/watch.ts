@@ -1,5 +1,6 @@
 import type { Selection } from "../../pipeline/options/selection.js";
 import { tooOldToWatch } from "../../pipeline/verbs/watch.js";
+import { isInProcessSocket } from "../../transport/connection.js";
 import { getWebSocketConnection } from "../../transport/upgrade.js";
 import { acceptsGzip } from "../compress.js";
 import { createDelayedOutput } from "../delayed-output.js";
@@ -39,7 +40,9 @@ export async function watchCollection(
     ? await webSocketOutput(response, connection, protobuf !== undefined)
     : createBodyOutput(response);
   if (!rawOutput) return void reply.hijack();
-  const output = createDelayedOutput(rawOutput, clock, server.metrics?.watchEventCounter(kind));
+  // The batcher uses real time, which must not decide what a simulated program sees.
+  const batchedOutput = isInProcessSocket(request.raw.socket) ? rawOutput : server.watchBatcher.wrap(rawOutput);
+  const output = createDelayedOutput(batchedOutput, clock, server.metrics?.watchEventCounter(kind));
   if (server.triggeredFaults) output.setDelay(initialWatchDelay(server.triggeredFaults, query));
 
   const stop = streamWatch(services, clock, () => services.random(), output, {

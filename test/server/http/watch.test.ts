@@ -121,7 +121,7 @@ describe("watch", () => {
 
   it("delivers concurrent writes to all watchers in resourceVersion order", async () => {
     const from = await now();
-    const watchers = Array.from({ length: 5 }, () =>
+    const watchers = Array.from({ length: 12 }, () =>
       server.api.watch(`${maps}?watch=1&resourceVersion=${from}`, count(40)),
     );
     await Promise.all(Array.from({ length: 40 }, (_, i) => create(maps, configMap(`many-${i}`, { v: String(i) }))));
