@@ -51,6 +51,12 @@ export interface RegexSyntax {
    * character inside `[…]`.
    */
   readonly escapes?: "sed" | "awk";
+  /** `\w`, `\<` and the like are plain characters, and `\b` is a backspace. */
+  readonly lacksGnuEscapes?: boolean;
+  /** With awk's escapes, a backslash in `[…]` is a member of the set, unless it begins a control character. */
+  readonly keepsBackslashInSets?: boolean;
+  /** Limits a brace in extended syntax to one of its two meanings. */
+  readonly braces?: "intervals" | "plain";
   /** `^` and `$` match at every line of the text. */
   readonly multiline?: boolean;
   /** Requires a match to span the whole text, or a whole word. */
@@ -198,7 +204,7 @@ export class RegexParser {
     }
     if (this.accept("+")) return { min: 1, max: Number.POSITIVE_INFINITY };
     if (this.accept("?")) return { min: 0, max: 1 };
-    return this.isAt("{") ? this.parseBounds() : undefined;
+    return this.isAt("{") && this.syntax.braces !== "plain" ? this.parseBounds() : undefined;
   }
 
   /** Parses `{n}`, `{n,}`, `{,m}` or `{n,m}` into the minimum and maximum counts. */
@@ -237,6 +243,7 @@ export class RegexParser {
     if (char === "\\") return this.parseEscape();
     const anchor = this.anchorOf(char, isFirst);
     if (anchor) return { kind: "place", anchor };
+    if (char === "{" && this.syntax.braces === "intervals") refuse("a { that begins no interval");
     // A leading quantifier has nothing to repeat. Extended syntax ignores it, and basic syntax reads it as a literal
     // character.
     if (!isFirst || !this.syntax.extended || !"*+?{".includes(char)) return this.charNode(char);
@@ -267,6 +274,7 @@ export class RegexParser {
       return { kind: "back", group: Number(escaped) };
     }
     if (escapes && Object.hasOwn(ESCAPES, escaped)) return this.charNode(ESCAPES[escaped]);
+    if (this.syntax.lacksGnuEscapes) return this.charNode(escaped === "b" ? "\b" : escaped);
     if (Object.hasOwn(SETS, escaped)) return { kind: "set", set: SETS[escaped] };
     if (Object.hasOwn(ANCHORS, escaped)) return { kind: "place", anchor: ANCHORS[escaped] };
     return this.charNode(escaped);
@@ -344,12 +352,10 @@ export class RegexParser {
     if (source[this.position] === "[" && /[:.=]/.test(next)) throw new RegexError("Invalid character class name");
     const coded = source[this.position] === "\\" ? this.parseCharacterCode(this.position + 1) : undefined;
     if (coded !== undefined) return coded.charCodeAt(0);
-    if (
-      source[this.position] === "\\" &&
-      next !== undefined &&
-      this.syntax.escapes &&
-      (Object.hasOwn(ESCAPES, next) || this.syntax.escapes === "awk")
-    ) {
+    const { escapes, keepsBackslashInSets } = this.syntax;
+    const isAtBackslash = source[this.position] === "\\" && next !== undefined;
+    if (isAtBackslash && keepsBackslashInSets && next === "-") refuse("\\- inside brackets");
+    if (isAtBackslash && escapes && (Object.hasOwn(ESCAPES, next) || (escapes === "awk" && !keepsBackslashInSets))) {
       this.position += 2;
       return (ESCAPES[next] ?? next).charCodeAt(0);
     }

@@ -12,14 +12,23 @@ const DEFAULT_DECIMALS = 6;
 /** The radix of each integer conversion. */
 const BASES: Readonly<Record<string, number>> = { d: 10, i: 10, u: 10, o: 8, x: 16 };
 
+/** Rounds as C does: an exact half goes to the even digit, where JavaScript rounds it up. */
+function round(value: number, method: "toFixed" | "toExponential", decimals: number): string {
+  const text = value[method](decimals);
+  // An exact half has few binary digits after the point.
+  if (!Number.isInteger(value * 4 ** (decimals + 2))) return text;
+  const [, digits = "", exponent = ""] = /^([\d.]*[02468])\.?50*(e.*)?$/.exec(value[method](MAX_DECIMALS)) ?? [];
+  return digits.length + exponent.length === text.length ? digits + exponent : text;
+}
+
 /** `%g`: uses `%e` if the exponent is below -4 or at least the precision, and otherwise `%f`. Drops trailing zeros. */
 function formatGeneral(value: number, precision: number, keepsZeros: boolean): string {
   const digits = precision || 1;
   const exponent = value === 0 ? 0 : Number(value.toExponential(digits - 1).split("e")[1]);
   const usesFixedNotation = exponent >= -4 && exponent < digits;
   const text = usesFixedNotation
-    ? value.toFixed(Math.min(MAX_DECIMALS, Math.max(0, digits - 1 - exponent)))
-    : value.toExponential(digits - 1);
+    ? round(value, "toFixed", Math.min(MAX_DECIMALS, Math.max(0, digits - 1 - exponent)))
+    : round(value, "toExponential", digits - 1);
   const [mantissa, power] = text.split("e");
   const trimmed = keepsZeros || !mantissa.includes(".") ? mantissa : mantissa.replace(/\.?0+$/, "");
   return power === undefined ? trimmed : `${trimmed}e${formatExponent(power)}`;
@@ -35,7 +44,7 @@ function formatInteger(value: bigint, type: string, precision: number | undefine
 
 function formatFixed(value: number, decimals: number): string {
   // `toFixed` switches to exponent notation at 1e21, so format larger numbers through BigInt.
-  if (value < 1e21) return value.toFixed(decimals);
+  if (value < 1e21) return round(value, "toFixed", decimals);
   const fraction = decimals > 0 ? `.${"0".repeat(decimals)}` : "";
   return `${BigInt(value)}${fraction}`;
 }
@@ -44,7 +53,7 @@ function formatFloat(value: number, type: string, decimals: number, isAlternateF
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "nan" : "inf";
   if (type === "f") return formatFixed(value, decimals);
   if (type !== "e") return formatGeneral(value, decimals, isAlternateForm);
-  const [mantissa, power] = value.toExponential(decimals).split("e");
+  const [mantissa, power] = round(value, "toExponential", decimals).split("e");
   return `${mantissa}e${formatExponent(power)}`;
 }
 

@@ -78,15 +78,13 @@ function compileLength(compiler: ExpressionCompiler, [operand = RECORD]: readonl
 
 function compileSplit(compiler: ExpressionCompiler, [text, target, separator]: readonly AwkExpression[]): void {
   if (target.kind !== "name") throw new CommandError("split: second argument is no array");
-  const getVariable = compiler.resolveVariable(target.name);
+  const getVariable = compiler.resolveVariable(target.name, "array");
   compiler.compileExpression(text);
   if (separator) compiler.compilePattern(separator);
   function* split(machine: AwkMachine): Pausable<void> {
     const fieldSeparator = separator ? machine.stack.pop() : machine.globalVariable("FS").value;
-    const parts = splitFields(
-      machine.popText(),
-      fieldSeparator instanceof Regex ? fieldSeparator : machine.toText(fieldSeparator as AwkValue),
-    );
+    const pattern = fieldSeparator instanceof Regex ? fieldSeparator : machine.toText(fieldSeparator as AwkValue);
+    const parts = splitFields(machine.popText(), pattern, machine.dialect);
     const array = requireArray(getVariable(machine));
     array.clear();
     for (const [i, part] of parts.entries()) {

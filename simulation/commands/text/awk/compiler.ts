@@ -1,5 +1,5 @@
 /** Compiles awk expressions for a stack machine. Each instruction is a closure that takes the machine. */
-import { CommandError, refuse } from "../../../lib/command-line/options.js";
+import { refuse } from "../../../lib/command-line/options.js";
 import { compileCall } from "./calls.js";
 import type { AwkInstruction, AwkMachine } from "./machine.js";
 import { binaryInstruction, unaryInstruction } from "./operators.js";
@@ -10,6 +10,7 @@ import {
   type AwkVariable,
   type InputText,
   isTrue,
+  refuseMixedUse,
   requireArray,
   requireScalar,
   toNumber,
@@ -64,6 +65,8 @@ export class ExpressionCompiler {
   readonly functionEntries = new Map<string, AwkFunctionEntry>();
   /** The local variable names of the function being compiled. */
   protected locals: string[] = [];
+  /** How each variable was first used, by its scope: the list of locals, or undefined. */
+  private readonly usages = new Map<string[] | undefined, Map<string, string>>();
 
   constructor(readonly functions: ReadonlyMap<string, AwkFunction>) {
     for (const name of functions.keys()) this.functionEntries.set(name, { address: 0, frameSize: 0 });
@@ -92,10 +95,12 @@ export class ExpressionCompiler {
   }
 
   /** Returns an accessor for a variable, preferring a local over a global. */
-  resolveVariable(name: string): (machine: AwkMachine) => AwkVariable {
+  resolveVariable(name: string, usage?: "array" | "scalar"): (machine: AwkMachine) => AwkVariable {
     const index = this.locals.indexOf(name);
+    const usages = this.usages.getOrInsert(index >= 0 ? this.locals : undefined, new Map());
+    if (usage && usages.getOrInsert(name, usage) !== usage) refuseMixedUse();
     if (index >= 0) return (machine) => machine.locals[index];
-    if (this.functions.has(name)) throw new CommandError(`function name '${name}' used as a variable`);
+    if (this.functions.has(name)) refuse(`using the function ${name} as a variable`);
     let cached: AwkVariable | undefined;
     return (machine) => {
       cached ??= machine.globalVariable(name);
@@ -116,7 +121,7 @@ export class ExpressionCompiler {
         this.emit((machine) => machine.push(node.regex.test(machine.record.recordText()) ? 1 : 0));
         return;
       case "name": {
-        const getVariable = this.resolveVariable(node.name);
+        const getVariable = this.resolveVariable(node.name, "scalar");
         this.emit((machine) => machine.push(requireScalar(getVariable(machine))));
         return;
       }
@@ -160,7 +165,7 @@ export class ExpressionCompiler {
         });
         return;
       case "in": {
-        const getVariable = this.resolveVariable(node.name);
+        const getVariable = this.resolveVariable(node.name, "array");
         this.compileExpressions(node.keys);
         this.emit((machine) =>
           machine.push(requireArray(getVariable(machine)).has(machine.popKey(node.keys.length)) ? 1 : 0),
@@ -216,7 +221,7 @@ export class ExpressionCompiler {
   /** Emits the instructions that push a target's array key or field number, and returns the target's accessors. */
   compileTarget(node: AwkTarget): AwkStorage {
     if (node.kind === "name") {
-      const getVariable = this.resolveVariable(node.name);
+      const getVariable = this.resolveVariable(node.name, "scalar");
       return {
         load: (machine) => requireScalar(getVariable(machine)),
         store(machine, value) {
@@ -234,7 +239,7 @@ export class ExpressionCompiler {
         store: (machine, value) => machine.record.setField(machine.pop() as number, value),
       };
     }
-    const getVariable = this.resolveVariable(node.name);
+    const getVariable = this.resolveVariable(node.name, "array");
     this.compileExpressions(node.keys);
     this.emit((machine) => machine.push(machine.popKey(node.keys.length)));
     return {

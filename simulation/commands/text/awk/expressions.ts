@@ -1,7 +1,6 @@
 import { refuse } from "../../../lib/command-line/options.js";
-import { Regex } from "../../../lib/regex/index.js";
 import { parseBinaryOperators } from "../../../lib/text/precedence.js";
-import type { AwkLexer, AwkToken, TokenKind } from "./tokens.js";
+import { type AwkLexer, type AwkToken, RESERVED_FUNCTION, type TokenKind } from "./tokens.js";
 import type { AwkExpression, AwkTarget } from "./tree.js";
 
 const RELATIONS = new Set(["<", "<=", "==", "!=", ">=", ">"]);
@@ -255,9 +254,9 @@ export class ExpressionParser {
       return { kind: "call", name, args: this.parenthesized(() => this.parseList(")")), location };
     }
     if (this.isAt("/", "/=")) {
-      const source = this.lexer.readRegex(token);
+      const regex = this.lexer.readRegex(token);
       this.token = this.lexer.next();
-      return { kind: "regex", regex: new Regex(source, { extended: true, escapes: "awk" }) };
+      return { kind: "regex", regex };
     }
     if (this.accept("$"))
       return {
@@ -275,6 +274,7 @@ export class ExpressionParser {
   }
 
   private parseVariable(): AwkExpression {
+    if (RESERVED_FUNCTION.test(this.token.text) && this.token.text !== "length") this.fail();
     const { text: name, location } = this.advance();
     if (this.accept("[")) return { kind: "element", name, keys: this.parseList("]") };
     // `length` can be called without parentheses.

@@ -38,9 +38,18 @@ function random(machine: AwkMachine): number {
 }
 
 /** Implements `substr`. mawk, gawk and BusyBox drop fractions, and count the length from position 1 at the earliest. */
-function substr(text: string, from: number, length: number): string {
-  const start = Math.max(0, Math.trunc(from) - 1);
-  return text.slice(start, start + Math.max(0, length));
+function substr(machine: AwkMachine, values: readonly AwkValue[]): string {
+  const from = Math.trunc(toNumber(values[1]));
+  const start = Math.max(0, from - 1);
+  const length = values.length > 2 ? toNumber(values[2]) : Number.POSITIVE_INFINITY;
+  // mawk adds the distance of a negative start.
+  const extraLength = machine.dialect.isMawk && from < 0 ? -from : 0;
+  return machine.toText(values[0]).slice(start, start + Math.max(0, length + extraLength));
+}
+
+function timeFormat(machine: AwkMachine, values: readonly AwkValue[]): string {
+  if (machine.dialect.isMawk) return machine.toText(values[0]) || "%c";
+  return values.length > 0 ? machine.toText(values[0]) : `%a %b ${machine.dialect.isBusybox ? "%d" : "%e"} %T %Z %Y`;
 }
 
 export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
@@ -67,22 +76,14 @@ export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
   index: defineBuiltin(2, 2, (machine, [text, part]) =>
     machine.toText(part) === "" ? 0 : machine.toText(text).indexOf(machine.toText(part)) + 1,
   ),
-  substr: defineBuiltin(2, 3, (machine, values) =>
-    substr(
-      machine.toText(values[0]),
-      toNumber(values[1]),
-      values.length > 2 ? toNumber(values[2]) : Number.POSITIVE_INFINITY,
-    ),
-  ),
+  substr: defineBuiltin(2, 3, substr),
   tolower: defineBuiltin(1, 1, (machine, [text]) =>
     machine.toText(text).replace(/[A-Z]+/g, (letters) => letters.toLowerCase()),
   ),
   toupper: defineBuiltin(1, 1, (machine, [text]) =>
     machine.toText(text).replace(/[a-z]+/g, (letters) => letters.toUpperCase()),
   ),
-  sprintf: defineBuiltin(1, 1000, (machine, [format, ...values]) =>
-    formatValues(machine.toText(format), values, (value) => machine.toText(value)),
-  ),
+  sprintf: defineBuiltin(1, 1000, formatValues),
   system: defineBuiltin(1, 1, (machine, [command]) => machine.streams.run(machine.toText(command))),
   close: defineBuiltin(1, 2, (machine, [name]) => machine.streams.close(machine.toText(name))),
   fflush: defineBuiltin(0, 1, async (machine) => {
@@ -90,11 +91,11 @@ export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
     return 0;
   }),
   systime: defineBuiltin(0, 0, (machine) => Math.floor(machine.process.now() / 1000)),
-  strftime: defineBuiltin(0, 3, (machine, [format, seconds, isUtc]) =>
+  strftime: defineBuiltin(0, 3, (machine, values) =>
     strftime(
-      format === undefined ? "%a %b %e %H:%M:%S %Z %Y" : machine.toText(format),
-      seconds === undefined ? machine.process.now() : toNumber(seconds) * 1000,
-      toNumber(isUtc) ? UTC : parseTimeZone(machine.process.env.get("TZ")),
+      timeFormat(machine, values),
+      values.length > 1 ? toNumber(values[1]) * 1000 : machine.process.now(),
+      toNumber(values[2]) ? UTC : parseTimeZone(machine.process.env.get("TZ")),
     ),
   ),
   mktime: defineBuiltin(1, 1, (machine, [text]) => {

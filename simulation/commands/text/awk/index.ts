@@ -6,6 +6,7 @@ import { readOptions, UsageError } from "../../../lib/command-line/options.js";
 import { readProgram, toBinaryString } from "../../../lib/io/bytes.js";
 import { openInput } from "../../../lib/io/streams.js";
 import { withRegexLimit } from "../../../lib/regex/index.js";
+import { findAwkDialect } from "./dialect.js";
 import { AwkMachine, type MainInput } from "./machine.js";
 import { AwkParser } from "./parse.js";
 import { RecordReader } from "./reader.js";
@@ -90,7 +91,7 @@ class Operands implements MainInput {
       this.hasFailed = true;
       return false;
     }
-    this.reader = new RecordReader(this.machine.process, input);
+    this.reader = new RecordReader(this.machine.process, input, this.machine.dialect);
     this.close = input.close;
     this.machine.globalVariable("FILENAME").value = toBinaryString(path);
     this.machine.globalVariable("FNR").value = 0;
@@ -102,7 +103,7 @@ class Operands implements MainInput {
 function tryAssign(machine: AwkMachine, word: string): boolean {
   const [, name, value] = ASSIGNMENT.exec(word) ?? [];
   if (name === undefined) return false;
-  machine.globalVariable(name).value = new InputText(decodeAwkEscapes(value));
+  machine.globalVariable(name).value = new InputText(decodeAwkEscapes(value, machine.dialect));
   return true;
 }
 
@@ -133,16 +134,18 @@ async function execute(machine: AwkMachine, entryPoints: AwkEntryPoints, input: 
 export const awk: Program = withErrorExitCode([1, 2], async (process) => {
   const options = readOptions(process.args, "+ F,field-separator: v,assign: f,file: e,source:");
   const { lines, operands } = await readProgram(process, options, "no program");
-  const lexer = new AwkLexer(lines.join("\n"), options.value("f") ?? "cmd. line", !isGnu(process.files));
+  const dialect = findAwkDialect(process);
+  const lexer = new AwkLexer(lines.join("\n"), options.value("f") ?? "cmd. line", dialect);
   const program = withRegexLimit(() => new AwkParser(lexer).parse());
   const compiler = new Compiler(program.functions);
   const entryPoints = compiler.compileProgram(program);
-  const machine = new AwkMachine(process, new AwkStreams(process), compiler.instructions);
+  const machine = new AwkMachine(process, dialect, new AwkStreams(process, dialect), compiler.instructions);
 
   const separator = options.value("F");
   // POSIX: `-F t` sets the field separator to a tab.
   if (separator !== undefined)
-    machine.globalVariable("FS").value = separator === "t" ? "\t" : decodeAwkEscapes(toBinaryString(separator));
+    machine.globalVariable("FS").value =
+      separator === "t" ? "\t" : decodeAwkEscapes(toBinaryString(separator), dialect);
   for (const word of options.values("v")) {
     if (!tryAssign(machine, toBinaryString(word))) throw new UsageError(`invalid -v argument '${word}'`);
   }

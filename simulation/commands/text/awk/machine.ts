@@ -1,27 +1,16 @@
 import { countWork, isYieldDue, type Pausable } from "../../../../api/machinery/work.js";
 import { SystemError, WriteError } from "../../../errors.js";
-import { runUnobserved } from "../../../files/observer.js";
-import { isGnu } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
 import { runPausable } from "../../../kernel/scheduling/turns.js";
-import { INCOMPLETE_MARKER } from "../../../kernel/supervision/real-image.js";
 import { CommandError, refuse } from "../../../lib/command-line/options.js";
-import { fromBinaryString, toBinaryString } from "../../../lib/io/bytes.js";
+import { toBinaryString } from "../../../lib/io/bytes.js";
 import { ENTRY_OVERHEAD, VariableMemory } from "../../../lib/process/memory.js";
 import { Regex } from "../../../lib/regex/index.js";
-import { hasGuessedSystem } from "../scanner.js";
+import { formatNumber } from "../../../lib/text/format.js";
+import { type AwkDialect, MAX_INT32 } from "./dialect.js";
 import { RecordFields } from "./record.js";
 import type { AwkStreams } from "./streams.js";
-import {
-  type AwkArray,
-  type AwkValue,
-  type AwkVariable,
-  estimateSize,
-  InputText,
-  toNumber,
-  toRegex,
-  toText,
-} from "./values.js";
+import { type AwkArray, type AwkValue, type AwkVariable, estimateSize, InputText, toNumber, toText } from "./values.js";
 
 const STEPS_PER_INSTRUCTION = 5;
 
@@ -58,14 +47,6 @@ export interface MainInput {
   next(): Promise<string | undefined>;
 }
 
-/** gawk gives all of these a meaning, BusyBox two, and mawk none. A skipped package may have been gawk. */
-function isUnsimulatedVariable(process: Process, name: string): boolean {
-  if (!/^(?:ERRNO|FIELDWIDTHS|FPAT|IGNORECASE|PROCINFO)$/.test(name)) return false;
-  const { files } = process;
-  const mayBeGawk = runUnobserved(files, () => files.kind("/usr/bin/gawk") ?? files.kind(INCOMPLETE_MARKER));
-  return !!mayBeGawk || hasGuessedSystem(process) || (!isGnu(files) && /^(?:ERRNO|IGNORECASE)$/.test(name));
-}
-
 /**
  * A stack machine for compiled awk programs. For speed, instructions return a promise only when they must block or
  * yield.
@@ -93,6 +74,7 @@ export class AwkMachine {
 
   constructor(
     readonly process: Process,
+    readonly dialect: AwkDialect,
     readonly streams: AwkStreams,
     private readonly instructions: readonly AwkInstruction[],
   ) {
@@ -102,8 +84,7 @@ export class AwkMachine {
     this.subsep = this.globalVariable("SUBSEP");
 
     const [FS, OFS, RS] = ["FS", "OFS", "RS"].map((name) => this.globalVariable(name));
-    // Only in BusyBox does a missing field equal 0.
-    const record = new RecordFields({ FS, OFS, RS, CONVFMT: this.convfmt }, isGnu(process.files) ? "" : undefined);
+    const record = new RecordFields({ FS, OFS, RS }, dialect, (value) => this.toText(value));
     this.record = record;
     this.globals.set("NF", {
       get value() {
@@ -124,7 +105,7 @@ export class AwkMachine {
   globalVariable(name: string): AwkVariable {
     const variable = this.globals.get(name);
     if (variable) return variable;
-    if (isUnsimulatedVariable(this.process, name)) refuse(`the variable ${name}`);
+    if (this.dialect.unsimulatedNames?.test(name)) refuse(`the variable ${name}`);
     return this.globals.getOrInsert(name, { value: undefined });
   }
 
@@ -194,8 +175,11 @@ export class AwkMachine {
     return this.toText(this.pop());
   }
 
-  toText(value: AwkValue): string {
-    return typeof value === "string" ? value : toText(value, this.conversionFormat);
+  toText(value: AwkValue, format?: string): string {
+    if (typeof value === "string") return value;
+    const isFloat = this.dialect.isOldMawk && typeof value === "number" && Math.abs(value) > MAX_INT32;
+    const numberFormat = format ?? this.conversionFormat;
+    return isFloat ? formatNumber(numberFormat, value) : toText(value, numberFormat);
   }
 
   /** Pops `count` subscripts and joins them with SUBSEP. */
@@ -208,7 +192,7 @@ export class AwkMachine {
   }
 
   regex(value: unknown): Regex {
-    return value instanceof Regex ? value : toRegex(this.toText(value as AwkValue));
+    return value instanceof Regex ? value : this.dialect.toRegex(this.toText(value as AwkValue));
   }
 
   /** Reads a line for `getline`. Returns 0 at EOF, or -1 if the source cannot be read. */
@@ -234,10 +218,6 @@ export class AwkMachine {
   incrementCounter(name: "NR" | "FNR"): void {
     const globalVariable = this.globalVariable(name);
     globalVariable.value = toNumber(globalVariable.value as AwkValue) + 1;
-  }
-
-  fail(text: string): never {
-    throw new CommandError(fromBinaryString(text));
   }
 
   private async resume(firstWait: Promise<void>): Promise<void> {

@@ -1,6 +1,6 @@
 import { refuse } from "../../../lib/command-line/options.js";
 import { ExpressionParser } from "./expressions.js";
-import { RESERVED_FUNCTIONS } from "./tokens.js";
+import { RESERVED_FUNCTION } from "./tokens.js";
 import type { AwkExpression, AwkFunction, AwkProgram, AwkRule, AwkStatement } from "./tree.js";
 
 const DEFAULT_ACTION: AwkStatement = { kind: "print", items: [] };
@@ -30,7 +30,7 @@ export class AwkParser extends ExpressionParser {
   }
 
   private parseFunction(): void {
-    if (RESERVED_FUNCTIONS.has(this.token.text)) this.fail();
+    if (RESERVED_FUNCTION.test(this.token.text)) this.fail();
     // A name that is directly followed by `(` has the token kind "function".
     const name = this.expectName("name", "function");
     this.expect("(");
@@ -40,7 +40,9 @@ export class AwkParser extends ExpressionParser {
       this.skipNewlines();
       parameters.push(this.expectName());
     }
-    if (new Set(parameters).size < parameters.length) refuse("one name for two parameters");
+    if (new Set([name, ...parameters]).size <= parameters.length) refuse("a parameter whose name is in use");
+    if (parameters.some((parameter) => /^(?:F?NR|NF|O?[FR]S)$/.test(parameter)))
+      refuse("a built-in variable as a parameter");
     this.skipNewlines();
     this.functions.set(name, { parameters, body: this.parseBlock() });
   }

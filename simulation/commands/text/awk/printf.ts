@@ -1,8 +1,10 @@
 import { OutOfMemory } from "../../../errors.js";
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
-import { CommandError } from "../../../lib/command-line/options.js";
+import { CommandError, refuse } from "../../../lib/command-line/options.js";
 import { MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
 import { formatNumber, MAX_WIDTH, padNumber } from "../../../lib/text/format.js";
+import { MAX_INT32 } from "./dialect.js";
+import type { AwkMachine } from "./machine.js";
 import { type AwkValue, isNumeric, toNumber } from "./values.js";
 
 /** Matches `%[flags][width][.precision][length]type`. The length is ignored. */
@@ -16,24 +18,24 @@ interface AwkConversion {
   readonly type: string;
 }
 
-function formatValue(
-  { flags, width, precision, type }: AwkConversion,
-  value: AwkValue,
-  toText: (value: AwkValue) => string,
-): string {
-  if (type === "s") return padNumber(toText(value).slice(0, precision), width, flags.replaceAll("0", ""));
+function formatValue({ flags, width, precision, type }: AwkConversion, value: AwkValue, machine: AwkMachine): string {
+  if (type === "s") return padNumber(machine.toText(value).slice(0, precision), width, flags.replaceAll("0", ""));
   if (type === "c") {
-    const char =
-      value !== undefined && isNumeric(value) ? String.fromCharCode(toNumber(value) & 255) : toText(value).slice(0, 1);
+    const isCode = value !== undefined && isNumeric(value);
+    const char = isCode ? String.fromCharCode(toNumber(value) & 255) : machine.toText(value).slice(0, 1);
     return padNumber(char, width, flags.replaceAll("0", ""));
   }
+  const { isBusybox, isOldMawk } = machine.dialect;
+  if ((isBusybox || isOldMawk) && /[diouxX]/.test(type) && Math.abs(toNumber(value)) >= MAX_INT32 + 1)
+    refuse(`this awk's overflow of %${type} above ${MAX_INT32}`);
   const precisionText = precision === undefined ? "" : `.${precision}`;
   return formatNumber(`%${flags}${width || ""}${precisionText}${type}`, toNumber(value));
 }
 
 /** Formats the arguments of `printf` or `sprintf`. Missing arguments count as empty. */
-export function formatValues(format: string, values: readonly AwkValue[], toText: (value: AwkValue) => string): string {
-  let argIndex = 0;
+export function formatValues(machine: AwkMachine, values: readonly AwkValue[]): string {
+  const format = machine.toText(values[0]);
+  let argIndex = 1;
   let length = 0;
   const takeArgument = (): AwkValue => values[argIndex++];
   const resolveNumber = (part: string | undefined): number =>
@@ -52,7 +54,7 @@ export function formatValues(format: string, values: readonly AwkValue[], toText
         type,
       };
       if (!/[csdiouxXeEfFgG]/.test(type)) throw new CommandError(unsimulatedOrUnknown(`the format ${match}`));
-      const text = formatValue(conversion, takeArgument(), toText);
+      const text = formatValue(conversion, takeArgument(), machine);
       length += text.length;
       if (length > MAX_VALUE_LENGTH) throw new OutOfMemory();
       return text;

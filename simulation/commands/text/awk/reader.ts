@@ -2,7 +2,7 @@ import { OutOfMemory } from "../../../errors.js";
 import type { Process, ProgramInput } from "../../../kernel/program.js";
 import { fromBytes, MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
 import { Allocation } from "../../../lib/process/memory.js";
-import { toRegex } from "./values.js";
+import type { AwkDialect } from "./dialect.js";
 
 /** Splits an input into records, by the current value of RS. */
 export class RecordReader {
@@ -14,6 +14,7 @@ export class RecordReader {
   constructor(
     process: Process,
     private readonly input: ProgramInput,
+    private readonly dialect: AwkDialect,
   ) {
     this.memory = new Allocation(process);
   }
@@ -28,8 +29,8 @@ export class RecordReader {
 
     // At the end of the input, the remaining text is the last record.
     if (!this.isAtEof || this.position >= this.text.length) return undefined;
-    const end = separator === "" && this.text.endsWith("\n") ? this.text.length - 1 : this.text.length;
-    return this.sliceRecord(Math.max(this.position, end), this.text.length);
+    const dropsNewline = separator === "" && !this.dialect.isBusybox && this.text.endsWith("\n");
+    return this.sliceRecord(this.text.length - Number(dropsNewline), this.text.length);
   }
 
   private takeUpToCharacter(separator: string): string | undefined {
@@ -41,7 +42,7 @@ export class RecordReader {
     const isParagraph = separator === "";
     while (isParagraph && this.text[this.position] === "\n") this.position++;
     const rest = this.text.slice(this.position);
-    const match = toRegex(isParagraph ? "\n\n+" : separator).find(rest);
+    const match = this.dialect.toRegex(isParagraph ? "\n\n+" : separator).find(rest);
     if (!match || match.end <= match.start) return undefined;
     // Ignore a match that reaches the end of the buffer before EOF, because the separator may continue in the next
     // chunk.

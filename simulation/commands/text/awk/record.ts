@@ -2,17 +2,15 @@ import { countWork, STEPS_PER_ITEM } from "../../../../api/machinery/work.js";
 import { OutOfMemory } from "../../../errors.js";
 import { CommandError } from "../../../lib/command-line/options.js";
 import { MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
-import { withRegexLimit } from "../../../lib/regex/index.js";
-import { type AwkValue, type AwkVariable, InputText, toNumber, toRegex, toText } from "./values.js";
+import { type Regex, withRegexLimit } from "../../../lib/regex/index.js";
+import type { AwkDialect } from "./dialect.js";
+import { type AwkValue, type AwkVariable, InputText, toNumber } from "./values.js";
 
 /** A limit on field numbers, far above that of any real record. */
 const MAX_FIELDS = 1_000_000;
 
 /** Splits a string by FS, or by the third argument of `split`. */
-export function splitFields(
-  text: string,
-  separator: string | { find(text: string, from?: number): { start: number; end: number } | undefined },
-): string[] {
+export function splitFields(text: string, separator: string | Regex, { toRegex }: AwkDialect): string[] {
   // The default separator, a space, stands for any run of blanks and newlines.
   if (separator === " ") return text.match(/[^ \t\n]+/g) ?? [];
   if (text === "") return [];
@@ -34,10 +32,10 @@ export function splitFields(
   return parts;
 }
 
-function separatorOrNewline(separator: string): ReturnType<typeof toRegex> {
+function separatorOrNewline(separator: string): string {
   // A single character is matched literally. A longer separator is already a regular expression.
   const pattern = separator.length === 1 ? `[${separator.replace(/[\\^]/, "\\$&")}]` : separator;
-  return toRegex(`${pattern}|\n`);
+  return `${pattern}|\n`;
 }
 
 /**
@@ -55,9 +53,9 @@ export class RecordFields {
   private outputSeparator: AwkVariable["value"];
 
   constructor(
-    private readonly variables: Readonly<Record<"FS" | "OFS" | "CONVFMT" | "RS", AwkVariable>>,
-    /** The value of a field after the last one. */
-    private readonly missingField: AwkValue,
+    private readonly variables: Readonly<Record<"FS" | "OFS" | "RS", AwkVariable>>,
+    private readonly dialect: AwkDialect,
+    private readonly toText: (value: AwkValue) => string,
   ) {}
 
   set(text: string): void {
@@ -70,12 +68,9 @@ export class RecordFields {
 
   recordText(): string {
     if (this.isTextStale) {
-      const { CONVFMT } = this.variables;
       countWork(this.count * STEPS_PER_ITEM);
-      const format = toText(CONVFMT.value as AwkValue, "");
-      this.text = this.getFields()
-        .map((value) => toText(value, format))
-        .join(toText(this.outputSeparator as AwkValue, format));
+      const texts = this.getFields().map(this.toText);
+      this.text = texts.join(this.toText(this.outputSeparator as AwkValue));
       if (this.text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
       this.isTextStale = false;
     }
@@ -83,13 +78,13 @@ export class RecordFields {
   }
 
   get(index: number): AwkValue {
-    if (index > 0) return this.getFields()[index - 1] ?? this.missingField;
+    if (index > 0) return this.getFields()[index - 1] ?? "";
     return this.isString ? this.recordText() : new InputText(this.recordText());
   }
 
   setField(index: number, value: AwkValue): void {
     if (index === 0) {
-      this.set(toText(value, toText(this.variables.CONVFMT.value as AwkValue, "")));
+      this.set(this.toText(value));
       this.isString = typeof value === "string";
       return;
     }
@@ -117,10 +112,10 @@ export class RecordFields {
 
   private getFields(): AwkValue[] {
     if (!this.fields) {
-      const separator = toText(this.fieldSeparator as AwkValue, "%.6g");
+      const separator = this.toText(this.fieldSeparator as AwkValue);
       // If RS is empty, records are paragraphs. A newline then separates fields, in addition to FS.
       const isParagraph = this.variables.RS.value === "" && separator !== " ";
-      const parts = splitFields(this.text, isParagraph ? separatorOrNewline(separator) : separator);
+      const parts = splitFields(this.text, isParagraph ? separatorOrNewline(separator) : separator, this.dialect);
       countWork(parts.length * STEPS_PER_ITEM);
       this.fields = parts.map((part) => new InputText(part));
     }

@@ -143,7 +143,7 @@ export class Compiler extends ExpressionCompiler {
   }
 
   private compileDelete({ name, keys }: Extract<AwkStatement, { kind: "delete" }>): void {
-    const getVariable = this.resolveVariable(name);
+    const getVariable = this.resolveVariable(name, "array");
     if (!keys) {
       this.emit((machine) => requireArray(getVariable(machine)).clear());
       return;
@@ -179,7 +179,7 @@ export class Compiler extends ExpressionCompiler {
     const continueLabel = createLabel();
     const breakLabel = createLabel();
     const keyVariable = this.resolveVariable(name);
-    const arrayVariable = this.resolveVariable(array);
+    const arrayVariable = this.resolveVariable(array, "array");
     const remainingKeysVariable = this.temporaryVariable();
     this.emit((machine) => {
       const keys = [...requireArray(arrayVariable(machine)).keys()];
@@ -223,15 +223,13 @@ export class Compiler extends ExpressionCompiler {
         ? machine.streams.openOutput(redirect.operator, machine.popText())
         : machine.streams.stdout;
       const values = (count > 0 ? machine.stack.splice(-count) : []) as AwkValue[];
-      if (kind === "printf")
-        return output.add(formatValues(machine.toText(values[0]), values.slice(1), (value) => machine.toText(value)));
+      if (kind === "printf") return output.add(formatValues(machine, values));
 
       const [format, fieldSeparator, recordSeparator] = ["OFMT", "OFS", "ORS"].map((name) =>
         machine.toText(machine.globalVariable(name).value as AwkValue),
       );
-      const text =
-        count === 0 ? machine.record.recordText() : values.map((value) => toText(value, format)).join(fieldSeparator);
-      return output.add(text + recordSeparator);
+      const texts = count === 0 ? [machine.record.recordText()] : values.map((value) => machine.toText(value, format));
+      return output.add(texts.join(fieldSeparator) + recordSeparator);
     });
   }
 }

@@ -5,6 +5,7 @@ import type { ByteSource, Descriptor } from "../../../kernel/streams/descriptor.
 import { pipe } from "../../../kernel/streams/pipe.js";
 import { BufferedOutput, fromBinaryString } from "../../../lib/io/bytes.js";
 import { openInput, openOutputFile, toProgramInput } from "../../../lib/io/streams.js";
+import type { AwkDialect } from "./dialect.js";
 import { RecordReader } from "./reader.js";
 
 interface OpenStream<T> {
@@ -20,7 +21,10 @@ export class AwkStreams {
   private readonly outputs = new Map<string, OpenStream<BufferedOutput>>();
   private readonly inputs = new Map<string, OpenStream<RecordReader>>();
 
-  constructor(private readonly process: Process) {
+  constructor(
+    private readonly process: Process,
+    private readonly dialect: AwkDialect,
+  ) {
     this.stdout = new BufferedOutput(process.stdout);
   }
 
@@ -50,7 +54,8 @@ export class AwkStreams {
       streams.delete(name);
       if (stream) code = await stream.close();
     }
-    return code;
+    // BusyBox returns the wait status.
+    return this.dialect.isBusybox && code > 0 ? code << 8 : code;
   }
 
   async flush(): Promise<void> {
@@ -97,7 +102,7 @@ export class AwkStreams {
   private openFileForReading(name: string): OpenStream<RecordReader> {
     const file = openInput(this.process, fromBinaryString(name));
     return {
-      handle: new RecordReader(this.process, file),
+      handle: new RecordReader(this.process, file, this.dialect),
       async close() {
         file.close();
         return 0;
@@ -125,7 +130,7 @@ export class AwkStreams {
     pipeEnd.retain();
     const child = this.start(command, { 1: writer });
     return {
-      handle: new RecordReader(this.process, toProgramInput(this.process, pipeEnd.source as ByteSource)),
+      handle: new RecordReader(this.process, toProgramInput(this.process, pipeEnd.source as ByteSource), this.dialect),
       close: async () => {
         pipeEnd.release();
         return this.process.until(child.exited);

@@ -2,7 +2,9 @@
 
 import { C_ESCAPES } from "../../../../api/machinery/escapes.js";
 import { CommandError, refuse } from "../../../lib/command-line/options.js";
+import type { Regex } from "../../../lib/regex/index.js";
 import { TextScanner } from "../scanner.js";
+import type { AwkDialect } from "./dialect.js";
 
 /** A `word` is a keyword, a `mark` is punctuation, and a `function` is a name directly before `(`. */
 export type TokenKind = "number" | "string" | "name" | "function" | "word" | "mark" | "newline" | "end";
@@ -20,25 +22,21 @@ const KEYWORDS = new Set(
   ),
 );
 const PUNCTUATION = /&&|\|\||\+\+|--|\*\*=|\*\*|[-+*/%^!=<>]=|>>|!~|[-+*/%^!=<>{}()[\];,?:~$|]/y;
-/** The common built-in functions. They may have blanks before their parenthesis, and cannot be defined again. */
-export const RESERVED_FUNCTIONS = new Set(
-  "length substr index split sub gsub match sprintf int tolower toupper system close fflush".split(" "),
-);
-/** Matches a hexadecimal integer, or a decimal number with an optional exponent. */
-const NUMBER = /0[xX][0-9a-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?/y;
-const ESCAPES: Readonly<Record<string, string>> = { ...C_ESCAPES, '"': '"', "/": "/" };
+/** The common built-in functions. They may have blanks before their parenthesis, and their names are reserved. */
+export const RESERVED_FUNCTION =
+  /^(?:length|substr|index|split|g?sub|match|sprintf|int|tolower|toupper|system|close|fflush|sin|cos|atan2|exp|log|sqrt|s?rand)$/;
+const DECIMAL = /(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?/y;
+const REGEX_TEXT = /(?:[^\\\n[/]|\\[^\r\n]|\[\^?\]?(?:\[:\w+:\]|\\[^\n]|[^\]\\\n])*\])*/y;
+const ESCAPES: Readonly<Record<string, string>> = { ...C_ESCAPES, '"': '"', "\n": "" };
 
-/**
- * Decodes escape sequences. Unknown escapes keep their backslash, because the string may be used as a regular
- * expression.
- */
-export const decodeAwkEscapes = (text: string): string =>
+/** Decodes escape sequences. Only mawk keeps the backslash of an unknown one. */
+export const decodeAwkEscapes = (text: string, { isMawk }: AwkDialect): string =>
   text.replace(
     /\\(?:([0-7]{1,3})|x([0-9a-fA-F]{1,2})|([\s\S]))/g,
     (sequence, octal?: string, hex?: string, char = "") => {
       if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8) & 255);
       if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex, 16));
-      return ESCAPES[char] ?? (char === "\n" ? "" : sequence);
+      return ESCAPES[char] ?? (isMawk ? sequence : char);
     },
   );
 
@@ -52,8 +50,7 @@ export class AwkLexer extends TextScanner {
   constructor(
     source: string,
     private readonly origin: string,
-    /** A leading zero makes a number octal in BusyBox, but not in mawk. */
-    private readonly hasOctalNumbers: boolean,
+    private readonly dialect: AwkDialect,
   ) {
     super(source);
   }
@@ -70,19 +67,21 @@ export class AwkLexer extends TextScanner {
     if (offset >= source.length) return token("end", "");
     if (this.match(/\n/y)) return token("newline", "\n");
 
-    const number = this.match(NUMBER);
-    if (number) return token("number", this.hasOctalNumbers ? number.replace(/^0(?=[0-7]+$)/, "0o") : number);
+    // mawk has no hexadecimal and octal constants.
+    const integer = this.dialect.isMawk ? "" : this.match(/0[xX][\da-fA-F]+|0[0-7]+(?![\d.eE])/y);
+    const number = integer.replace(/^0(?=\d)/, "0o") || this.match(DECIMAL);
+    if (number) return token("number", number);
 
     const name = this.match(/[A-Za-z_]\w*/y);
     if (KEYWORDS.has(name)) return token("word", name);
-    if (RESERVED_FUNCTIONS.has(name)) this.match(/[ \t]+(?=\()/y);
+    if (RESERVED_FUNCTION.test(name)) this.match(/[ \t]+(?=\()/y);
     if (name) return token(source[this.position] === "(" ? "function" : "name", name);
 
     if (source[offset] === '"') {
       const text = this.match(/"(?:[^"\\\n]|\\[\s\S])*"/y);
       if (!text && source.includes("\\\r\n", offset)) refuse("a string that continues after CRLF");
       if (!text) this.fail("Unexpected end of string");
-      return token("string", decodeAwkEscapes(text.slice(1, -1)));
+      return token("string", decodeAwkEscapes(text.slice(1, -1), this.dialect));
     }
 
     const mark = this.match(PUNCTUATION);
@@ -91,14 +90,15 @@ export class AwkLexer extends TextScanner {
     return token("mark", mark.replace("**", "^"));
   }
 
-  /** Reads a regular expression, up to the next slash that is neither escaped nor inside `[…]`. */
-  readRegex(slash: AwkToken): string {
+  /** Reads a regular expression, up to the next slash that is neither escaped nor, except in BusyBox, inside `[…]`. */
+  readRegex(slash: AwkToken): Regex {
     this.position = slash.offset + 1;
-    const text = this.match(/(?:[^\\\n[/]|\\[^\r\n]|\[\^?\]?(?:\[:\w+:\]|\\[^\n]|[^\]\\\n])*\])*/y);
+    const text = this.match(this.dialect.isBusybox ? /(?:[^\\\n/]|\\[^\r\n])*/y : REGEX_TEXT);
     if (this.isFollowedBy(/\\[\r\n]/y)) refuse("a regular expression of several lines");
     if (this.source[this.position] !== "/") this.fail("Unexpected end of string");
     this.position++;
-    return text;
+    // In a literal, every awk reads `\b` as a backspace.
+    return this.dialect.toRegex(text.replace(/\\./g, (escaped) => (escaped === "\\b" ? "\b" : escaped)));
   }
 
   isFollowedBy(pattern: RegExp): boolean {

@@ -1,9 +1,7 @@
 import { compareValues } from "../../../../api/machinery/compare.js";
 import { refuse } from "../../../lib/command-line/options.js";
 import { ENTRY_OVERHEAD, STRING_OVERHEAD, textSize } from "../../../lib/process/memory.js";
-import { Regex } from "../../../lib/regex/index.js";
 import { formatNumber } from "../../../lib/text/format.js";
-import { memoizeRecent } from "../../../lib/text/memoize.js";
 
 /** A string that comes from input. It compares numerically if it looks like a number. */
 export class InputText {
@@ -64,7 +62,7 @@ export function compare(a: AwkValue, b: AwkValue, format: string): number {
 }
 
 /** mawk rejects this before the program runs, gawk when it happens, and BusyBox never. */
-const refuseMixedUse = (): never => refuse("using a variable both as an array and as a scalar");
+export const refuseMixedUse = (): never => refuse("using a variable both as an array and as a scalar");
 
 export function requireScalar({ value }: AwkVariable): AwkValue {
   if (value instanceof Map) return refuseMixedUse();
@@ -91,6 +89,3 @@ export function estimateSize(value: AwkVariable["value"]): number {
   for (const [key, element] of value) size += ENTRY_OVERHEAD + key.length + estimateSize(element);
   return size;
 }
-
-/** Compiles a string to a regular expression, with caching. */
-export const toRegex = memoizeRecent((source) => new Regex(source, { extended: true, escapes: "awk" }));

@@ -1,0 +1,50 @@
+import { runUnobserved } from "../../../files/observer.js";
+import { isGnu } from "../../../files/users.js";
+import type { Process } from "../../../kernel/program.js";
+import { INCOMPLETE_MARKER } from "../../../kernel/supervision/real-image.js";
+import { readText } from "../../../lib/io/streams.js";
+import { Regex, type RegexSyntax } from "../../../lib/regex/index.js";
+import { memoizeRecent } from "../../../lib/text/memoize.js";
+import { hasGuessedSystem } from "../scanner.js";
+
+/** The awk of the real image. One that is neither BusyBox's nor mawk may be gawk. */
+export interface AwkDialect {
+  readonly isBusybox?: true;
+  readonly isMawk?: true;
+  /** The mawk of Debian 12 and Ubuntu 22.04, whose integers have 32 bits. */
+  readonly isOldMawk?: true;
+  /** Matches the variables and patterns that have a meaning in the real awk, but not here. */
+  readonly unsimulatedNames?: RegExp;
+  toRegex(source: string): Regex;
+}
+
+export const MAX_INT32 = 2 ** 31 - 1;
+
+const regexCompiler = (syntax: RegexSyntax): AwkDialect["toRegex"] =>
+  memoizeRecent((source) => new Regex(source, { extended: true, escapes: "awk", ...syntax }));
+
+const BUSYBOX: AwkDialect = {
+  isBusybox: true,
+  unsimulatedNames: /^(?:ARGIND|ERRNO|IGNORECASE|RT)$/,
+  toRegex: regexCompiler({ braces: "intervals", keepsBackslashInSets: true }),
+};
+const MAWK: AwkDialect = { isMawk: true, toRegex: regexCompiler({ lacksGnuEscapes: true }) };
+const OLD_MAWK: AwkDialect = {
+  ...MAWK,
+  isOldMawk: true,
+  toRegex: regexCompiler({ lacksGnuEscapes: true, braces: "plain" }),
+};
+const UNKNOWN: AwkDialect = {
+  unsimulatedNames: /^(?:ARGIND|BEGINFILE|ENDFILE|ERRNO|FIELDWIDTHS|FPAT|IGNORECASE|PROCINFO|RT)$/,
+  toRegex: regexCompiler({}),
+};
+
+export function findAwkDialect(process: Process): AwkDialect {
+  const { files } = process;
+  return runUnobserved(files, () => {
+    // A skipped package may have been gawk.
+    if (hasGuessedSystem(process) || files.kind("/usr/bin/gawk") || files.kind(INCOMPLETE_MARKER)) return UNKNOWN;
+    if (!isGnu(files)) return BUSYBOX;
+    return /^(?:1[0-2]\.|buster|bullseye|bookworm)/.test(readText(process, "/etc/debian_version")) ? OLD_MAWK : MAWK;
+  });
+}
