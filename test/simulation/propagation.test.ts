@@ -117,6 +117,17 @@ describe("mounts inside containers", () => {
       1,
     ]);
   });
+  it.each(["-r --bind /a /b", "-o bind,ro /a /b", "-t tmpfs -o size=1m,mode=700 mine /b", "-o remount,ro /a"])(
+    "refuse the options of mount %s",
+    async (args) => {
+      const result = await node().run()(`mkdir /a /b; mount ${args}`);
+      expect(result).toEqual([expect.stringMatching(/^mount: the option .* is not simulated by mockube\n$/), 1]);
+    },
+  );
+  it("do not make a read-only volume writable", async () => {
+    const result = await node().run({ readOnly: true })("mkdir /b; mount --bind /data /b && touch /b/file");
+    expect(result).toEqual(["mount: binding a read-only folder is not simulated by mockube\n", 1]);
+  });
   it("support bind mounts, and fail for a missing target or file system", async () => {
     const own = node().run();
     expect(await own("mkdir /a /b; echo x > /a/file; mount --bind /a /b; cat /b/file")).toEqual(["x\n", 0]);

@@ -4,7 +4,7 @@ import type { Process, Program } from "../../kernel/program.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import { forEachOperand, reportWriteError } from "../../lib/command-line/complain.js";
 import { parseCount } from "../../lib/command-line/numbers.js";
-import { readOptions, UsageError } from "../../lib/command-line/options.js";
+import { readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
 import { ChunkBuffer } from "../../lib/io/chunk-buffer.js";
 import { openInput, openOutputFile } from "../../lib/io/streams.js";
 import { Allocation } from "../../lib/process/memory.js";
@@ -120,8 +120,8 @@ export const dd: Program = async (process) => {
   const numberOperand = (key: string, defaultValue: number): number =>
     operands.has(key) ? parseCount(operands.get(key) ?? "") : defaultValue;
   const blockSize = numberOperand("bs", numberOperand("ibs", 512));
-  if (blockSize < 1 || blockSize > MAX_BLOCK_SIZE)
-    throw new UsageError(`invalid number '${operands.get("bs") ?? operands.get("ibs")}'`);
+  if (blockSize < 1) throw new UsageError(`invalid number '${operands.get("bs") ?? operands.get("ibs")}'`);
+  if (blockSize > MAX_BLOCK_SIZE) refuse(`a block of more than ${MAX_BLOCK_SIZE / 1024 ** 2} MiB`);
   const maxBlocks = numberOperand("count", Number.POSITIVE_INFINITY);
   const skip = numberOperand("skip", 0);
   const offset = numberOperand("seek", 0) * blockSize;

@@ -4,14 +4,17 @@ import { SystemError } from "../../errors.js";
 import { memoryVolume } from "../../files/memory.js";
 import { checkCapability } from "../../kernel/capabilities.js";
 import type { Process, Program } from "../../kernel/program.js";
-import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { forEachOperand, printErrorAndReturn } from "../../lib/command-line/complain.js";
-import { CommandError, readOptions } from "../../lib/command-line/options.js";
+import { CommandError, readOptions, refuse } from "../../lib/command-line/options.js";
 import { writeAndReturn } from "../../lib/io/write.js";
+import { findMount } from "./stat.js";
 
 /** The default size of a tmpfs. It stands for half of the machine's memory, which is Linux's default. */
 const DEFAULT_TMPFS_SIZE = 4 * 1024 ** 3;
 const UNITS: Readonly<Record<string, number>> = { "": 1, k: 1024, m: 1024 ** 2, g: 1024 ** 3 };
+/** Matches the mount options that are applied, or that change nothing for a simulated program. */
+const KNOWN_OPTION = /^(?:r?bind|size=\d+[kmg]?|rw|defaults|nosuid|nodev|(?:no|rel)atime|)$/i;
 
 /** Parses the size in tmpfs mount options, such as `size=64m`. */
 function parseTmpfsSize(options: string): number {
@@ -33,15 +36,18 @@ export const mount: Program = async (process) => {
   const options = readOptions(process.args, "art:o:B,bind");
   const [device, path] = options.operands;
   const type = options.value("t");
-  const mountOptions = options.value("o") ?? "";
+  const mountOptions = [...options.values("o"), options.has("r") ? "ro" : ""].join(",");
   if (device === undefined) return writeAndReturn(process.stdout, formatMounts(process, type));
   if (!checkCapability(process, "SYS_ADMIN", "mount")) throw new CommandError("permission denied (are you root?)");
+  const unknownOption = mountOptions.split(",").find((word) => !KNOWN_OPTION.test(word));
+  if (unknownOption) refuse(`the option ${unknownOption}`);
   if (path === undefined) throw new CommandError(`can't find ${device} in /etc/fstab`);
 
   const isBindMount = options.has("B") || mountOptions.split(",").some((word) => word === "bind" || word === "rbind");
   try {
     if (!isBindMount && type !== "tmpfs") throw new SystemError("ENODEV", notSimulatedMessage("this file system"));
-    if (options.has("r") || mountOptions.split(",").includes("ro")) await warnOfIgnored(process, ["ro"]);
+    if (isBindMount && findMount(process.files.mounts(), process.files.real(device)).readOnly)
+      refuse("binding a read-only folder");
     process.files.mount(
       path,
       isBindMount

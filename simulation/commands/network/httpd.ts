@@ -3,7 +3,6 @@
 import { SystemError, tryCall } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { pipe } from "../../kernel/streams/pipe.js";
-import { warnOfIgnored } from "../../kernel/unsimulated.js";
 import { CommandError, readOptions, refuse } from "../../lib/command-line/options.js";
 import { readAll, toProgramInput, toProgramOutput } from "../../lib/io/streams.js";
 import { fileBody } from "../../lib/net/http-body.js";
@@ -202,7 +201,7 @@ async function respond(process: Process, settings: Settings, request: WebRequest
 
 export const httpd: Program = async (process) => {
   const options = readOptions(process.args, "f v p: u: r: h: c:");
-  if (options.has("u")) await warnOfIgnored(process, ["-u"]);
+  if (options.has("u")) refuse("serving as another user (-u)");
   const { files } = process;
   // The value of `-p` is `PORT` or `ADDRESS:PORT`.
   const address = options.value("p") ?? "80";
@@ -258,10 +257,5 @@ function startDaemon(process: Process, listen: (daemon: Process) => () => void):
   );
 }
 
-async function serveForever(process: Process, close: () => void): Promise<never> {
-  try {
-    return await process.until(new Promise<never>(() => {}));
-  } finally {
-    close();
-  }
-}
+const serveForever = (process: Process, close: () => void): Promise<never> =>
+  process.until(new Promise<never>(() => {})).finally(close);

@@ -36,7 +36,9 @@ export const seq: Program = async (process) => {
   const writtenWidths = words.map((word) => (/^0\d+/.exec(word)?.[0].length ?? 0) + (decimals && decimals + 1));
   const width = options.has("w") ? Math.max(toFixed(from).length, toFixed(last).length, ...writtenWidths) : 0;
   const padded = (number: number): string =>
-    number < 0 ? `-${toFixed(-number).padStart(width - 1, "0")}` : toFixed(number).padStart(width, "0");
+    number < 0 || Object.is(number, -0)
+      ? `-${toFixed(-number).padStart(width - 1, "0")}`
+      : toFixed(number).padStart(width, "0");
   const output = new BufferedOutput(process.stdout);
   const format = options.value("f");
   const separator = options.value("s") ?? "\n";
@@ -44,7 +46,7 @@ export const seq: Program = async (process) => {
   // The epsilon allows for floating-point error.
   const lastIndex = Math.floor((last - from) / step + 1e-9);
   for (let i = 0; i <= lastIndex; i++) {
-    const number = from + i * step;
+    const number = i === 0 ? from : from + i * step;
     const text = format === undefined ? padded(number) : formatNumber(format, number);
     await output.add(i > 0 ? separator + text : text);
     if (i % 4096 === 0) await process.turn();

@@ -34,6 +34,27 @@ describe("the commands of Debian", () => {
       "2024-01-15\n2024-01-15T10:30\n2024-01-16\n",
     ],
     ["touch reads a stamp without a year", "touch -t 03041030.07 f; date -r f +%m%d%H%M.%S", "03041030.07\n"],
+    ["grep -L succeeds if a line is selected", "echo a >f; grep -L a f; echo $?; grep -L b f; echo $?", "0\nf\n1\n"],
+    [
+      "grep opens no file if it can select nothing",
+      "grep -m0 a none; echo $?; grep -f /dev/null none; echo $?",
+      "1\n1\n",
+    ],
+    ["grep -R reports a dangling link", "echo a >f; ln -s none g; grep -Rs a; echo $?", "f:a\n2\n"],
+    [
+      "diff does not double a folder's slash",
+      "mkdir a b; echo 1 >a/f; echo 2 >b/f; diff -q a/ b/; true",
+      "Files a/f and b/f differ\n",
+    ],
+    ["sha256sum accepts one space before the name", "touch f; sha256sum f | tr -s ' ' | sha256sum -c", "f: OK\n"],
+    ["od gives a long no extra column", "printf abcdefgh | od -An -td8", "  7523094288207667809\n"],
+    [
+      "hexdump reads %d as signed, in four bytes by default",
+      `printf '\\376\\1\\1\\0\\0' | hexdump -e '/1 "%d " "%d"'`,
+      "-2 257",
+    ],
+    ["xxd joins the halves of a byte across lines", "printf '6\\n16\\n2' | xxd -r -p", "ab"],
+    ["seq keeps the sign of zero", "seq -0 1", "-0\n1\n"],
     ["hexdump prints no offset for empty input", "hexdump </dev/null; echo $?", "0\n"],
     ["jq varies a slice's bounds slowest", 'jq -nc \'["abc", "xyz"] | [.[][(0, 1):2]]\'', '["ab","xy","b","y"]\n'],
     ["jq wants both bounds of a slice object", "jq -n '[7] | .[{end: 1}]' 2>/dev/null; echo $?", "5\n"],
@@ -215,6 +236,12 @@ describe("the commands of Debian", () => {
     "echo G | bc",
     "echo 'length(1.50 - 1.5)' | bc",
     "echo abcd | od -f",
+    "echo '{a' | grep -oE '{a'",
+    "echo a | GREP_COLORS=mt=32 grep --color=always a",
+    `echo a | hexdump -e '/1 "%_u"'`,
+    `echo a | hexdump -e '"%_ad " /1 "%x"'`,
+    "echo 6-1 | xxd -r -p",
+    "httpd -u nobody",
     "echo a | xxd -i",
     "printf 'a\\0b\\n' | rev",
     "seq 1 0 2",
@@ -240,7 +267,7 @@ describe("the commands of Debian", () => {
 });
 
 describe("the commands of BusyBox", () => {
-  // The results are those of BusyBox 1.35.
+  // The results are those of BusyBox 1.35, and of 1.37 for od.
   it.each([
     ["awk reads a leading zero as octal", "awk 'BEGIN { print 017 + 1 }'", "16\n"],
     [
@@ -248,6 +275,8 @@ describe("the commands of BusyBox", () => {
       "echo 'BEGIN { break }' >p; for p in '-f p' 'END{$(-2)}' 'END{delete}' 'END{print()}'; do awk $p 2>&1 </dev/null; done; true",
       "awk: p:1: 'break' not in a loop\nawk: cmd. line:1: Access to negative field\nawk: cmd. line:1: Too few arguments\nawk: cmd. line:1: Empty sequence\n",
     ],
+    ["grep succeeds despite a dangling link", "echo a >f; ln -s none g; grep -rs a .", "./f:a\n"],
+    ["od -i reads four bytes", "printf abcd | od -An -i", "  1684234849\n"],
     ["sed ends a line at NUL", "printf 'aa\\0aa\\n' | sed s/a/b/ | tr '\\0' 0", "ba0ba\n"],
     ["sed misses a label only when it jumps", "echo a | sed '/b/b end'", "a\n"],
     ["sed selects one line of a range that is over", "seq 5 | sed -n '2,3d;2,3p'", "4\n"],

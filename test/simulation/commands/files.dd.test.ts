@@ -30,7 +30,8 @@ describe("dd and truncate", () => {
       ["truncate -c -s 3 /tmp/none", ""],
       ["stat /tmp/none", "stat: can't stat '/tmp/none': No such file or directory\n", 1],
       ["truncate /tmp/a", "truncate: you must specify '-s'\n", 1],
-      ["dd bs=1T", "dd: invalid number '1T'\n", 1],
+      ["dd bs=0", "dd: invalid number '0'\n", 1],
+      ["dd bs=1G", "dd: a block of more than 64 MiB is not simulated by mockube\n", 1],
       ["dd x=1", "dd: invalid argument 'x=1'\n", 1],
     ]);
   });

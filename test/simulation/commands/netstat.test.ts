@@ -8,6 +8,9 @@ describe("netstat", () => {
   it.each([
     ["netstat -tln", ["Active Internet connections (only servers)", HEAD, WEB, ""]],
     ["netstat -t", ["Active Internet connections (w/o servers)", HEAD, ""]],
+    ["netstat -ulnp 2>&1", ["Active Internet connections (only servers)", `${HEAD}PID/Program name    `, ""]],
+    ["netstat -tlnp | grep :80", [`${WEB}-`, ""]],
+    ["netstat -tlnp 2>&1 | grep netstat:", ["netstat: the program that owns a socket is not simulated by mockube", ""]],
     ["netstat -na | grep LISTEN", [WEB, ""]],
     [
       "nc -u -l -p 53 & sleep 1; netstat -uln | grep udp",

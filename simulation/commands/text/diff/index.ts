@@ -3,12 +3,12 @@ import { isGnu } from "../../../files/users.js";
 import type { Process, Program } from "../../../kernel/program.js";
 import { printError, withErrorExitCode } from "../../../lib/command-line/complain.js";
 import { parseCount } from "../../../lib/command-line/numbers.js";
-import { type CommandOptions, readOptions, UsageError } from "../../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, refuse, UsageError } from "../../../lib/command-line/options.js";
 import { BufferedOutput, type Lines, readLines, toBinaryString } from "../../../lib/io/bytes.js";
 import { openInput } from "../../../lib/io/streams.js";
 import { Allocation } from "../../../lib/process/memory.js";
 import { parseTimeZone, strftime } from "../../../lib/text/dates.js";
-import { baseName } from "../../files/copying.js";
+import { baseName, join } from "../../files/copying.js";
 import { type FolderVisit, visitFolder } from "../../files/loops.js";
 import { formatNormalDiff } from "./normal.js";
 import { computeChanges, type LineChange } from "./script.js";
@@ -45,8 +45,8 @@ class Diff {
     const isFolder = (path: string): boolean => path !== "-" && files.kind(path) === "directory";
     if (isFolder(leftPath) && isFolder(rightPath)) return this.enterFolders(leftPath, rightPath);
     // If only one path is a folder, compare the other with the file of the same name in that folder.
-    if (isFolder(leftPath)) return this.comparePaths(`${leftPath}/${baseName(rightPath)}`, rightPath);
-    if (isFolder(rightPath)) return this.comparePaths(leftPath, `${rightPath}/${baseName(leftPath)}`);
+    if (isFolder(leftPath)) return this.comparePaths(join(leftPath, baseName(rightPath)), rightPath);
+    if (isFolder(rightPath)) return this.comparePaths(leftPath, join(rightPath, baseName(leftPath)));
     return this.compareFiles(leftPath, rightPath);
   }
 
@@ -81,8 +81,8 @@ class Diff {
     const rightNames = new Set(files.names(rightPath));
     for (const name of [...new Set([...leftNames, ...rightNames])].sort()) {
       await this.process.turn();
-      const leftChild = `${leftPath}/${name}`;
-      const rightChild = `${rightPath}/${name}`;
+      const leftChild = join(leftPath, name);
+      const rightChild = join(rightPath, name);
       const isOnLeft = leftNames.has(name);
       if (isOnLeft && rightNames.has(name)) {
         const isChildSame = await this.compareCommonEntry(leftChild, rightChild, relativeFolder + name);
@@ -101,7 +101,7 @@ class Diff {
         continue;
       }
       isSame = false;
-      await this.reportOnlyIn(isOnLeft ? leftPath : rightPath, name, isFolder, relativeFolder);
+      await this.reportOnlyIn(Number(!isOnLeft), [leftPath, rightPath], relativeFolder + name, isFolder);
     }
     return isSame;
   }
@@ -110,24 +110,18 @@ class Diff {
   private async compareCommonEntry(leftPath: string, rightPath: string, relativePath: string): Promise<boolean> {
     const { files } = this.process;
     const leftKind = files.kind(leftPath);
-    const rightKind = files.kind(rightPath);
-    if (leftKind !== rightKind) {
-      await this.out.add(`File ${leftPath} is a ${leftKind} while file ${rightPath} is a ${rightKind}\n`);
-      return false;
-    }
+    if (leftKind !== files.kind(rightPath)) refuse("comparing entries of different kinds");
     if (leftKind !== "directory") return this.compareFiles(leftPath, rightPath, { isInFolder: true });
     if (this.options.has("r")) return this.enterFolders(leftPath, rightPath, `${relativePath}/`);
     await this.out.add(`Common subdirectories: ${leftPath} and ${rightPath}\n`);
     return true;
   }
 
-  /** Reports an entry that exists on one side only. */
-  private async reportOnlyIn(folder: string, name: string, isFolder: boolean, relativeFolder: string): Promise<void> {
-    if (this.isGnu || !this.options.has("r")) return this.out.add(`Only in ${folder}: ${name}\n`);
+  /** Reports an entry that exists on one side only. `path` is relative to the top folders. */
+  private async reportOnlyIn(side: number, folders: string[], path: string, isFolder: boolean): Promise<void> {
+    if (this.isGnu || !this.options.has("r")) return this.out.add(`Only in ${folders[side]}: ${baseName(path)}\n`);
     // Busybox with `-r` omits folders, and names files by their path below the top folder.
-    if (isFolder) return;
-    const topFolder = folder.slice(0, folder.length - relativeFolder.length);
-    await this.out.add(`Only in ${topFolder}: ${relativeFolder}${name}\n`);
+    if (!isFolder) await this.out.add(`Only in ${this.options.operands[side]}: ${path}\n`);
   }
 
   /** Compares two files and prints their differences. Returns whether they are the same. */

@@ -1,11 +1,12 @@
 import type { Program } from "../../../kernel/program.js";
 import { commandName } from "../../../lib/command-line/complain.js";
 import { checkedWidth, parseCount } from "../../../lib/command-line/numbers.js";
-import { readOptions } from "../../../lib/command-line/options.js";
+import { readOptions, refuse } from "../../../lib/command-line/options.js";
+import { fromBytes } from "../../../lib/io/bytes.js";
 import { decodeSedEscapes } from "../../../lib/regex/replace.js";
 import { formatNumber } from "../../../lib/text/format.js";
 import { dump } from "./lines.js";
-import { CHARACTER_UNIT, type DumpUnit, formatUnits, integerUnit, toPrintable } from "./units.js";
+import { CHARACTER_UNIT, type DumpUnit, formatUnits, integerUnit, readInteger, toPrintable } from "./units.js";
 
 const BYTES_PER_LINE = 16;
 /** The display formats by option letter: octal bytes, characters, and two-byte decimal, octal and hex numbers. */
@@ -24,6 +25,10 @@ function formatCanonicalLine(bytes: Uint8Array, offset: number): string {
   return `${hex(offset, 8)} ${pairs.padEnd(3 * BYTES_PER_LINE + 1)}  |${toPrintable(bytes)}|`;
 }
 
+const CHARACTER_CONVERSION = /%(?:c|_p)/;
+/** Matches text with at most one conversion, of a character or an integer. */
+const SIMULATED_FORMAT = /^[^%]*(?:%(?:c|_p|[-+ #\d.]*[diouxX])[^%]*)?$/;
+
 interface HexdumpFormatUnit {
   readonly repeatCount: number;
   /** The number of input bytes that each repetition consumes. */
@@ -35,17 +40,16 @@ interface HexdumpFormatUnit {
 function readFormat(text: string): readonly HexdumpFormatUnit[] {
   return [...text.matchAll(/(?:(\d+)?\/?(\d+)?\s*)"((?:[^"\\]|\\.)*)"/g)].map(([, repeatCount, size, format]) => ({
     repeatCount: Number(repeatCount ?? 1) || 1,
-    size: format.includes("%") ? Number(size ?? 1) : 0,
-    format: decodeSedEscapes(format),
+    size: format.includes("%") ? Number(size ?? (CHARACTER_CONVERSION.test(format) ? 1 : 4)) : 0,
+    format: SIMULATED_FORMAT.test(format) && Number(size ?? 0) <= 8 ? decodeSedEscapes(format) : refuse(`-e ${text}`),
   }));
 }
 
 /** Formats one unit of input, either as characters or as a little-endian number. */
-function formatUnit(format: string, unit: Uint8Array): string {
-  const charConversion = /%[-\d.]*_?[cps]/.exec(format)?.[0];
-  if (charConversion) return format.replace(charConversion, () => toPrintable(unit));
-  const value = unit.reduceRight((sum, byte) => sum * 256 + byte, 0);
-  return formatNumber(format, value);
+function formatUnit(format: string, unit: Uint8Array, size: number): string {
+  if (CHARACTER_CONVERSION.test(format))
+    return format.replace(CHARACTER_CONVERSION, (type) => (type === "%c" ? fromBytes(unit) : toPrintable(unit)));
+  return formatNumber(format, readInteger(unit, /%[^a-z]*[di]/i.test(format), size));
 }
 
 function applyFormat(pieces: readonly HexdumpFormatUnit[], bytes: Uint8Array): string {
@@ -56,7 +60,8 @@ function applyFormat(pieces: readonly HexdumpFormatUnit[], bytes: Uint8Array): s
       // Omit the format's trailing spaces in its last repetition.
       const unitFormat = repeatCount > 1 && i === repeatCount - 1 ? format.replace(/ +$/, "") : format;
       // Past the end of the input, a conversion is printed as spaces of its width.
-      if (size === 0 || offset < bytes.length) text += formatUnit(unitFormat, bytes.subarray(offset, offset + size));
+      if (size === 0 || offset < bytes.length)
+        text += formatUnit(unitFormat, bytes.subarray(offset, offset + size), size);
       else
         text += unitFormat.replace(/%[-+ #0]*(\d*)[.\d]*_?[a-z]/i, (_, width) =>
           " ".repeat(checkedWidth(Number(width))),
@@ -75,6 +80,8 @@ export const hexdump: Program = async (process) => {
   };
   const isVerbose = options.has("v");
   if (options.has("e")) {
+    if (options.values("e").filter((text) => text.includes("%")).length > 1)
+      refuse("a second format for the same bytes");
     const pieces = options.values("e").flatMap(readFormat);
     const bytesPerLine = pieces.reduce((sum, { repeatCount, size }) => sum + repeatCount * size, 0) || 1;
     return dump(process, options.operands, {

@@ -1,4 +1,3 @@
-import { isGnu } from "../../../files/users.js";
 import type { Program } from "../../../kernel/program.js";
 import { parseCount } from "../../../lib/command-line/numbers.js";
 import { readOptions, refuse, UsageError } from "../../../lib/command-line/options.js";
@@ -21,7 +20,7 @@ const TYPE_BY_OPTION: Readonly<Record<string, string>> = {
   f: "fF",
   h: "x2",
   H: "x4",
-  i: "d2",
+  i: "d4",
   I: "d8",
   l: "d8",
   L: "d8",
@@ -31,7 +30,6 @@ const TYPE_BY_OPTION: Readonly<Record<string, string>> = {
   x: "x2",
   X: "x4",
 };
-const GNU_TYPE_BY_OPTION: typeof TYPE_BY_OPTION = { ...TYPE_BY_OPTION, i: "d4" };
 /** The sizes in bytes of C's char, short, int, long, float and double. */
 const SIZES: Readonly<Record<string, number>> = { C: 1, S: 2, I: 4, L: 8, F: 4, D: 8 };
 
@@ -72,13 +70,8 @@ export const od: Program = async (process) => {
     process.args,
     "v,output-duplicates A,address-radix: t,format: N,read-bytes: j,skip-bytes: w,width: abcdDfhHiIlLoOsxX",
   );
-  const typeByOption = isGnu(process.files) ? GNU_TYPE_BY_OPTION : TYPE_BY_OPTION;
-  const formats = [
-    ...Object.keys(typeByOption)
-      .filter(options.has)
-      .map((letter) => typeByOption[letter]),
-    ...options.values("t"),
-  ].flatMap(readTypes);
+  const shortTypes = Object.entries(TYPE_BY_OPTION).flatMap(([letter, type]) => (options.has(letter) ? type : []));
+  const formats = [...shortTypes, ...options.values("t")].flatMap(readTypes);
   if (formats.length === 0) formats.push(...readTypes("o2"));
 
   const radix = options.value("A") ?? "o";

@@ -40,7 +40,7 @@ export const NAMED_CHARACTER_UNIT: DumpUnit = {
 };
 
 /** Reads a little-endian integer, matching the byte order of real nodes. */
-function readInteger(bytes: Uint8Array, isSigned: boolean, size: number): bigint {
+export function readInteger(bytes: Uint8Array, isSigned: boolean, size: number): bigint {
   const value = bytes.reduceRight((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
   return isSigned ? BigInt.asIntN(8 * size, value) : value;
 }
@@ -53,7 +53,7 @@ const BASE_BY_TYPE: Readonly<Record<string, number>> = { x: 16, o: 8 };
  */
 export function integerUnit(type: string, size: number, blanks?: number): DumpUnit {
   const base = BASE_BY_TYPE[type] ?? 10;
-  const digits = (2n ** BigInt(8 * size) - 1n).toString(base).length;
+  const digits = (2n ** BigInt(8 * size - Number(type === "d")) - 1n).toString(base).length;
   // Decimal values are zero-padded only for `hexdump`, which is the caller that passes `blanks`.
   const isZeroPadded = base !== 10 || blanks !== undefined;
   return {

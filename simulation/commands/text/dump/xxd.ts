@@ -1,19 +1,22 @@
 import type { Process, Program } from "../../../kernel/program.js";
 import { parseCount } from "../../../lib/command-line/numbers.js";
-import { readOptions } from "../../../lib/command-line/options.js";
-import { eachFile, lineBatches } from "../../../lib/io/bytes.js";
+import { readOptions, refuse } from "../../../lib/command-line/options.js";
+import { eachFile, eachLine } from "../../../lib/io/bytes.js";
 import { dump } from "./lines.js";
 import { toPrintable } from "./units.js";
 
 /** `-r`: converts a hex dump back to bytes. */
 function reverseDump(process: Process, paths: readonly string[], isPlain: boolean): Promise<number> {
   return eachFile(process, paths.slice(0, 1), async (input) => {
-    for await (const { lines } of lineBatches(process, input))
-      for (const line of lines) {
-        // Keep only the hex digits: drop the offset before the colon, and the text column that follows two spaces.
-        const digits = isPlain ? line : line.replace(/^[^:]*:\s*/, "").replace(/ {2}.*$/s, "");
-        await process.stdout.write(Buffer.from(digits.replace(/[^0-9a-fA-F]/g, ""), "hex"));
-      }
+    let digits = "";
+    for await (const line of eachLine(process, input)) {
+      // Keep only the hex digits: drop the offset before the colon, and the text column that follows two spaces.
+      const text = isPlain ? line : line.replace(/^[^:]*:\s*/, "").replace(/ {2}.*$/s, "");
+      if (/[^\s\da-f]/i.test(text)) refuse("a dump with other characters than hex digits");
+      // A byte may have begun in the previous line.
+      digits = (digits.length % 2 ? digits.slice(-1) : "") + text.replace(/\s/g, "");
+      await process.stdout.write(Buffer.from(digits, "hex"));
+    }
   });
 }
 

@@ -1,4 +1,6 @@
 /** The colours of GNU's grep. Source: grep.c */
+import type { Process } from "../../../kernel/program.js";
+import { refuse } from "../../../lib/command-line/options.js";
 
 type Paint = (text: string) => string;
 const colour =
@@ -24,5 +26,8 @@ const COLOURED: GrepColours = {
 const PLAIN: GrepColours = { match: plain, fileName: plain, lineNumber: plain, separator: plain };
 
 /** Chooses the colours from the value of `--color`, which is undefined if the option is absent. */
-export const coloursFor = (when: string | undefined, isTerminal: boolean): GrepColours =>
-  when === "always" || (isTerminal && (when === "" || when === "auto")) ? COLOURED : PLAIN;
+export function coloursFor({ env, descriptors }: Process, when: string | undefined): GrepColours {
+  const isTerminal = env.get("TERM") !== "dumb" && descriptors.get(1)?.terminal !== undefined;
+  if (when !== "always" && !(isTerminal && (when === "" || when === "auto"))) return PLAIN;
+  return env.get("GREP_COLORS") || env.get("GREP_COLOR") ? refuse("GREP_COLORS") : COLOURED;
+}

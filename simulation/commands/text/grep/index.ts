@@ -109,8 +109,8 @@ class GrepFileScan {
 
   private recordMatch(): void {
     this.matchCount++;
-    // With `-L`, success means a file without a match, which `printSummary` checks.
-    if (!this.search.hasOption("L")) this.progress.isFound = true;
+    // With BusyBox's `-L`, success means a file without a match, which `printSummary` checks.
+    if (!this.search.hasOption("L") || isGnu(this.process.files)) this.progress.isFound = true;
   }
 
   private async printMatchingParts(line: string): Promise<void> {
@@ -217,7 +217,8 @@ class Grep {
     const isFolder = (kind === "link" ? files.kind(path) : kind) === "directory";
     // Without -R, GNU follows no symlinks, and busybox only those to files.
     if (kind === "link" && !hasOption("R") && (isFolder || isGnu(files))) return false;
-    return isFolder ? entersFolder(name) : includesFile(name) && files.kind(path) === "file";
+    // GNU reports a dangling link.
+    return isFolder ? entersFolder(name) : includesFile(name) && (isGnu(files) || files.kind(path) === "file");
   }
 
   /** Prints a file's selected lines with their context, or only its match count (`-c`) or name (`-l`, `-L`). */
@@ -239,7 +240,7 @@ class Grep {
       const isListed = hasOption("l") ? matchCount > 0 : matchCount === 0;
       if (!isListed) return;
       await this.out.add(formatter.fileName());
-      this.progress.isFound = true;
+      if (!isGnu(this.process.files)) this.progress.isFound = true;
     } else if (hasOption("c")) {
       await this.out.add(formatter.formatCount(matchCount));
     }
@@ -248,6 +249,7 @@ class Grep {
 
 export const grep: Program = withErrorExitCode(2, async (process) => {
   const search = await parseGrepArgs(process, commandName(process));
+  if (search.selectsNothing) return 1;
   const isRecursive = search.hasOption("r") || search.hasOption("R");
   const paths = search.paths.length > 0 ? search.paths : [isRecursive ? "" : "-"];
   // GNU omits the name if a recursive search has only one file.

@@ -16,6 +16,8 @@ export interface GrepSearch {
   readonly detectsBinaryFiles: boolean;
   /** Whether a line that is not UTF-8 would stay unprinted too. */
   readonly detectsBadEncoding: boolean;
+  /** Whether GNU grep sees that no line can be selected, and ends without opening a file. */
+  readonly selectsNothing: boolean;
   /** Whether `-H` or `-h` comes last, or undefined without both. */
   readonly showsFileNames: boolean | undefined;
   /** Whether an option is given. */
@@ -101,6 +103,10 @@ export async function parseGrepArgs(process: Process, name: string): Promise<Gre
   const detectsBinaryFiles = isGnuGrep && ![...(options.has("I") ? "z" : "azcqlL")].some(options.has);
   if (detectsBinaryFiles && sources.some((source) => source.includes("\0"))) refuse("NUL in a pattern");
   const lines = sources.flatMap((source) => (options.has("P") ? translatePcre(source) : source).split("\n"));
+  const dropsBrace = syntax.extended && !isFixedString && !options.has("P") && options.has("o");
+  if (dropsBrace && lines.some((line) => /^\(?\{/.test(line))) refuse("-o for a pattern that begins with {");
+  const matchesAll = lines.length === 1 && lines[0] === "" && !syntax.matchWhole;
+  const isHopeless = options.value("m") === "0" || (options.has("v") ? matchesAll : lines.length === 0);
   const context = (letter: string): number => parseCount(options.value(letter) ?? options.value("C") ?? "0");
   const nameOption = options.sequence("H", "h").at(-1);
   const excludedFolders = options.values("exclude-dir").map((glob) => glob.replace(/\/+$/, ""));
@@ -110,14 +116,12 @@ export async function parseGrepArgs(process: Process, name: string): Promise<Gre
     paths,
     detectsBinaryFiles,
     detectsBadEncoding: syntax.hasUtf8Locale && ![..."azcqlLo"].some(options.has),
+    selectsNothing: isGnuGrep && isHopeless && !options.has("L"),
     showsFileNames: nameOption && nameOption.name === "H",
     hasOption: options.has,
     beforeContext: context("B"),
     afterContext: context("A"),
-    colours: coloursFor(
-      isGnuGrep ? options.value("color") : undefined,
-      process.env.get("TERM") !== "dumb" && process.descriptors.get(1)?.terminal !== undefined,
-    ),
+    colours: coloursFor(process, isGnuGrep ? options.value("color") : undefined),
     maxCount: options.has("m") ? parseCount(options.value("m") as string) : Number.POSITIVE_INFINITY,
     includesFile: await compileFileFilter(process, options),
     entersFolder: (folder) => !isExcludedFolder(folder),
