@@ -1,11 +1,10 @@
 /** The busybox multi-call binary. */
-import { SystemError } from "../errors.js";
 import type { Program } from "../kernel/program.js";
 import { writeAndReturn } from "../lib/io/write.js";
 import { baseName } from "./files/copying.js";
+import { execProgram } from "./system/env.js";
 
 const FOLDERS = ["/bin", "/sbin", "/usr/bin", "/usr/sbin"];
-const EXIT_CANNOT_EXECUTE = 126;
 const EXIT_NOT_FOUND = 127;
 
 export const busybox: Program = async (process) => {
@@ -24,19 +23,12 @@ export const busybox: Program = async (process) => {
       files.names(folder).filter((applet) => files.stat(`${folder}/${applet}`).program),
     );
     const sortedNames = [...new Set(names)].sort();
-    await stdout.write(sortedNames.map((applet) => `${applet}\n`).join(""));
-    return 0;
+    return writeAndReturn(stdout, sortedNames.map((applet) => `${applet}\n`).join(""));
   }
 
   const path = folders
     .map((folder) => `${folder}/${baseName(name)}`)
     .find((candidate) => files.kind(candidate) === "file");
   if (path === undefined) return writeAndReturn(stderr, `${name}: applet not found\n`, EXIT_NOT_FOUND);
-  try {
-    return await process.become([path, ...args]);
-  } catch (error) {
-    if (!(error instanceof SystemError) || process.args[0] === path) throw error;
-    await stderr.write(`${name}: ${error.message}\n`);
-    return EXIT_CANNOT_EXECUTE;
-  }
+  return execProgram(process, [path, ...args]);
 };

@@ -14,9 +14,11 @@ const CHUNK_BYTES = 262_144;
 
 export const join = (folder: string, name: string): string =>
   folder.endsWith("/") ? folder + name : `${folder}/${name}`;
+/** Removes trailing slashes, but leaves the path `/` unchanged. */
+export const trimTrailingSlashes = (path: string): string => path.replace(/(?<=.)\/+$/, "");
 /** Returns a path's parent as `dirname` does, ignoring trailing slashes. */
 export const parentOf = (path: string): string => {
-  const trimmed = path.replace(/(?<=.)\/+$/, "");
+  const trimmed = trimTrailingSlashes(path);
   if (!trimmed.includes("/")) return ".";
   return trimmed.replace(/\/+[^/]*$/, "") || "/";
 };

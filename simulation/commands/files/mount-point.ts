@@ -1,3 +1,4 @@
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Program } from "../../kernel/program.js";
@@ -8,14 +9,11 @@ export const mountpoint: Program = async (process) => {
   const options = readOptions(process.args, "q,quiet", "operand");
   const [path] = options.operands;
   const { files } = process;
-  try {
-    files.stat(path);
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    if (!options.has("q")) await printError(process, `${path}: ${error.message}`);
+  const real = resultOrError(SystemError, () => files.real(path));
+  if (real instanceof SystemError) {
+    if (!options.has("q")) await printError(process, `${path}: ${real.message}`);
     return 1;
   }
-  const real = files.real(path);
   const isMounted = files.mounts().some((mount) => mount.path === real);
   if (!options.has("q")) await process.stdout.write(`${path} is ${isMounted ? "" : "not "}a mountpoint\n`);
   if (isMounted) return 0;

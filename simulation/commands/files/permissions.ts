@@ -71,13 +71,12 @@ function describeUnknownOwner(owner: string | undefined, group: string | undefin
   return owner ? `unknown user ${owner}` : `unknown group ${group}`;
 }
 
-async function changeOwner(
-  process: Process,
-  options: CommandOptions,
-  owner: string | undefined,
-  group: string | undefined,
-  paths: readonly string[],
-): Promise<number> {
+/** Runs `chown` or `chgrp`. `splitOwner` finds the user and the group in the first operand. */
+async function changeOwner(process: Process, splitOwner: (text: string) => (string | undefined)[]): Promise<number> {
+  const options = readOptions(process.args, "R,recursive v,verbose c,changes f,quiet,silent h,no-dereference HLP");
+  const [text, ...paths] = options.operands;
+  if (text === undefined || paths.length === 0) throw missingOperandError(process, text);
+  const [owner, group] = splitOwner(text);
   const { files } = process;
   const readAccounts = () => [readUsers(files), readGroups(files)];
   // With numeric IDs, a failure does not depend on the image's accounts.
@@ -120,17 +119,5 @@ async function changeOwner(
   });
 }
 
-export const chown: Program = async (process) => {
-  const options = readOptions(process.args, "R,recursive v,verbose c,changes f,quiet,silent h,no-dereference HLP");
-  const [text, ...paths] = options.operands;
-  if (text === undefined || paths.length === 0) throw missingOperandError(process, text);
-  const [owner, group] = text.split(/[:.](.*)/s);
-  return changeOwner(process, options, owner, group, paths);
-};
-
-export const chgrp: Program = async (process) => {
-  const options = readOptions(process.args, "R,recursive v,verbose c,changes f,quiet,silent h,no-dereference HLP");
-  const [group, ...paths] = options.operands;
-  if (group === undefined || paths.length === 0) throw missingOperandError(process, group);
-  return changeOwner(process, options, undefined, group, paths);
-};
+export const chown: Program = (process) => changeOwner(process, (text) => text.split(/[:.](.*)/s));
+export const chgrp: Program = (process) => changeOwner(process, (group) => [undefined, group]);

@@ -2,9 +2,8 @@ import { SystemError } from "../../errors.js";
 import type { Program } from "../../kernel/program.js";
 import { forEachOperand } from "../../lib/command-line/complain.js";
 import { readOptions } from "../../lib/command-line/options.js";
+import { trimTrailingSlashes } from "./copying.js";
 
-/** Removes trailing slashes, but leaves the path `/` unchanged. */
-const trimTrailingSlashes = (path: string): string => path.replace(/(?<=.)\/+$/, "");
 const removeLastComponent = (path: string): string => path.replace(/\/+[^/]*$/, "");
 
 export const rmdir: Program = async (process) => {

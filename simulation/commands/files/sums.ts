@@ -23,7 +23,7 @@ async function verifyChecksums(process: Process, path: string, algorithm: string
   let total = 0;
   let failures = 0;
   const hexLength = createHash(algorithm).digest().length * 2;
-  for await (const { line } of readTextLines(process, openInput(process, path))) {
+  for await (const line of readTextLines(process, openInput(process, path))) {
     // A line is `CHECKSUM NAME` with one or two spaces, or `CHECKSUM *NAME` for binary mode.
     const [, expected, name] = /^([\da-f]+) [ *]?(.*)$/i.exec(line) ?? [];
     if (name === undefined || expected.length !== hexLength) continue;

@@ -3,7 +3,7 @@ import { isWithin } from "../../../api/machinery/paths.js";
 import { isYieldDue, STEPS_PER_ITEM } from "../../../api/machinery/work.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program, ProgramInput, ProgramOutput } from "../../kernel/program.js";
-import { printError, tryOrReport } from "../../lib/command-line/complain.js";
+import { printError, printErrorAndReturn, tryOrReport } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
 import { compileWildcard } from "../../lib/glob/wildcard.js";
 import { readTextLines } from "../../lib/io/bytes.js";
@@ -15,6 +15,7 @@ import { createArchive } from "./archive/create.js";
 import { createExtractor } from "./archive/extract.js";
 import type { TarMember } from "./archive/member.js";
 import { ArchiveError, readArchive } from "./archive/reader.js";
+import { trimTrailingSlashes } from "./copying.js";
 import { streamThroughZlib, ZipError } from "./zip.js";
 
 const OPTIONS = `
@@ -35,8 +36,6 @@ function expandOldStyleOptions(args: readonly string[]): readonly string[] {
   return [name, ...expandedOptions, ...rest];
 }
 
-const trimTrailingSlashes = (path: string): string => path.replace(/(?<=.)\/+$/, "");
-
 /** Formats an archive member as a line of a long listing. The kind `join` is a hard link. */
 function formatMember(member: TarMember, isGnuTar: boolean, zone: DateZone): string {
   const isGnuHardLink = isGnuTar && member.kind === "join";
@@ -51,7 +50,7 @@ function formatMember(member: TarMember, isGnuTar: boolean, zone: DateZone): str
 async function readListFiles(process: Process, options: CommandOptions, letter: string): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const path of options.values(letter)) {
-    for await (const { line } of readTextLines(process, openInput(process, path))) {
+    for await (const line of readTextLines(process, openInput(process, path))) {
       process.allocate(line.length + ENTRY_OVERHEAD);
       if (line !== "") lines.push(line);
     }
@@ -133,9 +132,8 @@ async function extractOrList(
   { process, options, isExcluded, onMember }: TarTask,
   archive: ProgramInput,
 ): Promise<number> {
-  const requestedNames = [...options.operands, ...(await readListFiles(process, options, "T"))].map((name) =>
-    trimTrailingSlashes(name),
-  );
+  const names = [...options.operands, ...(await readListFiles(process, options, "T"))];
+  const requestedNames = names.map(trimTrailingSlashes);
   const foundNames = new Set<string>();
   const stripComponents = Number(options.value("strip-components") ?? 0);
   const isRoot = process.files.user.uid === 0;
@@ -232,8 +230,7 @@ async function run(process: Process): Promise<number> {
     return await writeArchive(task, archive, options.has("z") || (options.has("a") && /\.t?gz$/.test(path)));
   } catch (error) {
     if (!(error instanceof ArchiveError || error instanceof ZipError)) throw error;
-    await printError(process, error.message);
-    return 1;
+    return await printErrorAndReturn(process, error.message, 1);
   } finally {
     archive.close();
   }

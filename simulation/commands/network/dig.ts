@@ -236,14 +236,12 @@ export async function bindNslookup(process: Process): Promise<number> {
     if (address !== undefined) found = await queryTypes(process, ptrName ?? name, askedTypes, address);
   } catch (error) {
     if (!(error instanceof DnsError)) throw error;
-    await process.stdout.write(`nslookup: '${name}' is not a legal IDNA2008 name\n`);
-    return 1;
+    return writeAndReturn(process.stdout, `nslookup: '${name}' is not a legal IDNA2008 name\n`, 1);
   }
 
   if (!found?.first.answer) {
     await warnOfIgnoredTiming(process);
-    await process.stdout.write(NO_ANSWER);
-    return 1;
+    return writeAndReturn(process.stdout, NO_ANSWER, 1);
   }
   const { first, records } = found;
   if (askedTypes[0] === "A") reportLookup(process, name, [first]);

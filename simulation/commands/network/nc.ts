@@ -6,7 +6,7 @@ import { readableDescriptor, writableDescriptor } from "../../kernel/streams/des
 import { toByteSink, toByteSource } from "../../kernel/streams/node-streams.js";
 import { printError, printErrorAndReturn } from "../../lib/command-line/complain.js";
 import { parseDuration } from "../../lib/command-line/numbers.js";
-import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
+import { CommandError, type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
 import { resolveAddresses } from "../../lib/dns/resolver.js";
 import { readChunks } from "../../lib/io/streams.js";
 import {
@@ -211,10 +211,8 @@ export const telnet: Program = async (process) => {
     await process.stdout.write("Connection closed by foreign host\n");
     return 1;
   } catch (error) {
-    if (error instanceof NameResolutionError) await printError(process, `bad address '${host}'`);
-    else if (error instanceof HostUnreachableError)
-      await printError(process, `can't connect to remote host (${error.address}): ${error.message}`);
-    else throw error;
-    return 1;
+    if (error instanceof NameResolutionError) throw new CommandError(`bad address '${host}'`);
+    if (!(error instanceof HostUnreachableError)) throw error;
+    throw new CommandError(`can't connect to remote host (${error.address}): ${error.message}`);
   }
 };

@@ -1,4 +1,5 @@
 /** Implements both versions of busybox's `nslookup`: the current one (1.29 and later), and the one in older images. */
+
 import type { Process, Program } from "../../kernel/program.js";
 import { printErrorAndReturn } from "../../lib/command-line/complain.js";
 import { DnsError, type LookupAnswer, type RecordType, rcodeName, reverseName } from "../../lib/dns/message.js";
@@ -11,6 +12,7 @@ import {
   sendDnsQuery,
 } from "../../lib/dns/resolver.js";
 import { failureOf } from "../../lib/dns/search.js";
+import { writeAndReturn } from "../../lib/io/write.js";
 import {
   type LookupRequest,
   parseNslookupArgs,
@@ -64,8 +66,7 @@ export const nslookup: Program = async (process) => {
   const replies = queries.flatMap(({ name, answer }) => (answer ? { name, answer } : []));
   if (address === undefined || replies.length === 0) {
     await warnOfIgnoredTiming(process);
-    await process.stdout.write(";; connection timed out; no servers could be reached\n\n");
-    return 1;
+    return writeAndReturn(process.stdout, ";; connection timed out; no servers could be reached\n\n", 1);
   }
 
   const { name: host, types } = request;
@@ -100,6 +101,5 @@ export const nslookup128: Program = async (process) => {
   }
   const lines: string[] = [];
   for (const [i, ip] of found.entries()) lines.push(await formatAddress(ip, i));
-  await process.stdout.write(`Name:      ${name}\n${lines.join("")}`);
-  return 0;
+  return writeAndReturn(process.stdout, `Name:      ${name}\n${lines.join("")}`);
 };

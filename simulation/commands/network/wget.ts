@@ -3,7 +3,7 @@ import { isGnu } from "../../files/users.js";
 import { TlsError, type TlsTrust } from "../../kernel/network/secure.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { warnOfIgnored } from "../../kernel/unsimulated.js";
-import { printError } from "../../lib/command-line/complain.js";
+import { printError, tryOrFail } from "../../lib/command-line/complain.js";
 import { parseDuration } from "../../lib/command-line/numbers.js";
 import { CommandError, type CommandOptions, readOptions, refuse } from "../../lib/command-line/options.js";
 import { openOutputFile } from "../../lib/io/streams.js";
@@ -149,12 +149,7 @@ async function download(
   if (options.value("O") === undefined && process.files.kind(path))
     throw new CommandError(`can't open '${path}': File exists`);
 
-  let output: ReturnType<typeof openOutputFile>;
-  try {
-    output = openOutputFile(process, path);
-  } catch (error) {
-    throw error instanceof SystemError ? new CommandError(`can't open '${path}': ${error.message}`) : error;
-  }
+  const output = tryOrFail(`can't open '${path}'`, () => openOutputFile(process, path));
   await logProgress(path === "-" ? "writing to stdout\n" : `saving to '${path}'\n`);
   let size = 0;
   try {

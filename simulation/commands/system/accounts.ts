@@ -204,16 +204,19 @@ export const delgroup: Program = (process) => {
   return 0;
 };
 
+export async function removeUser(process: Process, user: AccountList[number], removesHome: boolean): Promise<void> {
+  if (removesHome) await process.until(process.run({ args: ["rm", "-rf", user.fields[PASSWD_FIELD.home]] }).exited);
+  removeLine(process, PASSWD, user.name);
+  removeFromGroups(process, user.name);
+}
+
 export const deluser: Program = async (process) => {
   const options = readOptions(process.args, "--remove-home");
   const [name] = checkOperands(process, options);
   const { files } = process;
   const user = readUsers(files).find((account) => account.name === name);
   if (!user) throw new CommandError(`unknown user ${name}`);
-  if (options.has("remove-home"))
-    await process.until(process.run({ args: ["rm", "-rf", user.fields[PASSWD_FIELD.home]] }).exited);
-  removeLine(process, PASSWD, name);
-  removeFromGroups(process, name);
+  await removeUser(process, user, options.has("remove-home"));
   if (readGroups(files).some((account) => account.name === name)) removeGroup(process, name);
   return 0;
 };

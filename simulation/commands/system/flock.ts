@@ -1,9 +1,9 @@
-import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import { waitForChild } from "../../kernel/child.js";
 import { open } from "../../kernel/open.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { holderOf, type OpenedFile, tryLock, unlock, watchLock } from "../../kernel/streams/locks.js";
+import { tryOrFail } from "../../lib/command-line/complain.js";
 import { parseDuration } from "../../lib/command-line/numbers.js";
 import { CommandError, type CommandOptions, readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
 
@@ -11,16 +11,13 @@ import { CommandError, type CommandOptions, readOptions, refuse, UsageError } fr
 function openInheritable(process: Process, path: string): OpenedFile | undefined {
   let fd = 3;
   while (process.descriptors.has(fd)) fd++;
-  try {
+  return tryOrFail(`can't open '${path}'`, () => {
     const isFolder = process.files.kind(path) === "directory";
     if (isFolder) refuse("locking a directory");
     const stream = open(process, path, { read: true, create: process.files.kind(path) === undefined });
     process.assign(fd, stream);
     return stream.file;
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    throw new CommandError(`can't open '${path}': ${error.message}`);
-  }
+  });
 }
 
 /** Returns the file that is open on the descriptor with the number `target`. Throws CommandError. */
@@ -91,10 +88,6 @@ export const flock: Program = async (process) => {
   if (args.length === 0) return 0;
   process.checkpoint?.keepProgress(() => true);
   process.checkpoint?.children.keepEnded();
-  try {
-    return await waitForChild(process, process.run({ args }));
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    throw new CommandError(`${args[0]}: ${error.message}`);
-  }
+  const child = tryOrFail(args[0], () => process.run({ args }));
+  return waitForChild(process, child);
 };

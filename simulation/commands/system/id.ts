@@ -51,10 +51,8 @@ function formatIdentity(process: Process, args: readonly string[]): string {
   if (selectors.length > 1 || (options.has("n") && selectors.length === 0))
     throw new UsageError("cannot print only names or real IDs in default format");
 
-  const formatNameOrId = (accounts: NamedIds, accountId: number): string => {
-    const name = lookUpName(accounts, accountId);
-    return options.has("n") ? (name ?? String(accountId)) : String(accountId);
-  };
+  const formatNameOrId = (accounts: NamedIds, accountId: number): string | number =>
+    options.has("n") ? (lookUpName(accounts, accountId) ?? accountId) : accountId;
   if (options.has("u")) return `${formatNameOrId(users, identity.uid)}\n`;
   if (options.has("g")) return `${formatNameOrId(groups, primaryGid)}\n`;
   if (options.has("G")) return `${identity.groups.map((group) => formatNameOrId(groups, group)).join(" ")}\n`;

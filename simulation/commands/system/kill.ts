@@ -5,6 +5,7 @@ import type { Process, Program } from "../../kernel/program.js";
 import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
 import { printError } from "../../lib/command-line/complain.js";
 import { UsageError } from "../../lib/command-line/options.js";
+import { readText } from "../../lib/io/streams.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { sendSignal, splitSignal } from "../../lib/process/signals.js";
 import { shortName } from "./ps.js";
@@ -82,12 +83,10 @@ export const killall: Program = async (process) => {
 };
 
 /** Finds processes by name in the node's `/proc`. Returns undefined unless the command runs on the node. */
-function findNodePids({ files }: Process, names: readonly string[]): number[] | undefined {
+function findNodePids(process: Process, names: readonly string[]): number[] | undefined {
+  const { files } = process;
   if (files.kind("/proc/self") || !files.kind("/proc/1/comm")) return undefined;
-  const nameOf = (pid: string): string =>
-    Buffer.from(files.read(`/proc/${pid}/comm`))
-      .toString()
-      .trim();
+  const nameOf = (pid: string): string => readText(process, `/proc/${pid}/comm`).trim();
   const pids = files.names("/proc").filter((name) => /^\d+$/.test(name) && names.includes(nameOf(name)));
   return pids.map(Number).sort((a, b) => a - b);
 }

@@ -13,6 +13,7 @@ import {
   PASSWD_FIELD,
   removeFromGroups,
   removeLine,
+  removeUser,
 } from "./accounts.js";
 
 /** The ID of the group `users`. */
@@ -128,10 +129,7 @@ export const userdel: Program = async (process) => {
   const name = checkNameAndPrivilege(process, options.operands[0], ETC.passwd);
   const user = readUsers(process.files).find((account) => account.name === name);
   if (!user) throw new CommandError(`user '${name}' does not exist`);
-  if (options.has("r"))
-    await process.until(process.run({ args: ["rm", "-rf", user.fields[PASSWD_FIELD.home]] }).exited);
-  removeLine(process, ETC.passwd, name);
-  removeFromGroups(process, name);
+  await removeUser(process, user, options.has("r"));
 
   // Remove the group with the user's name, unless it is another user's primary group.
   const group = readGroups(process.files).find((account) => account.name === name);

@@ -10,6 +10,7 @@ import { parseSignal } from "../../kernel/signals.js";
 import { tryOrReport } from "../../lib/command-line/complain.js";
 import { parseDuration } from "../../lib/command-line/numbers.js";
 import { readOptions, UsageError } from "../../lib/command-line/options.js";
+import { writeAndReturn } from "../../lib/io/write.js";
 import { execProgram, reportFailedStart } from "./env.js";
 import { keepDeadline } from "./sleep.js";
 
@@ -78,16 +79,14 @@ export const time: Program = async (process) => {
   const report = options.has("p")
     ? `real ${seconds.toFixed(2)}\nuser 0.00\nsys 0.00\n`
     : `real\t${Math.floor(seconds / 60)}m ${(seconds % 60).toFixed(2)}s\nuser\t0m 0.00s\nsys\t0m 0.00s\n`;
-  await process.stderr.write(report);
-  return code;
+  return writeAndReturn(process.stderr, report, code);
 };
 
 export const nice: Program = async (process) => {
   const options = readOptions(process.args, "+n:");
   if (options.operands.length > 0) return execProgram(process, options.operands);
   // Without a command, `nice` prints the current niceness.
-  await process.stdout.write("0\n");
-  return 0;
+  return writeAndReturn(process.stdout, "0\n");
 };
 
 export const nohup: Program = async (process) => {

@@ -1,7 +1,7 @@
 import type { Program } from "../../kernel/program.js";
 import { parseCount } from "../../lib/command-line/numbers.js";
 import { readOptions } from "../../lib/command-line/options.js";
-import { allLines, eachFile, fromBinaryString, toBinaryString, toBytes } from "../../lib/io/bytes.js";
+import { eachFile, fromBinaryString, readLines, toBinaryString, toBytes } from "../../lib/io/bytes.js";
 
 const TAB_WIDTH = 8;
 
@@ -51,7 +51,7 @@ export const column: Program = async (process) => {
   const options = readOptions(process.args, "t,table s,separator: o,output-separator: c,output-width:");
   const lines: string[] = [];
   const code = await eachFile(process, options.operands, async (input) => {
-    for (const line of await allLines(process, input)) if (line.trim() !== "") lines.push(line);
+    for (const line of (await readLines(process, input)).lines) if (line.trim() !== "") lines.push(line);
   });
   const separators = options.has("s") ? toBinaryString(options.value("s") as string) : undefined;
   const isTable = options.has("t");

@@ -2,7 +2,7 @@ import { OutOfMemory } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { parseCount } from "../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
-import { allLines, BufferedOutput, MAX_VALUE_LENGTH, requireInput, toBinaryString } from "../../lib/io/bytes.js";
+import { BufferedOutput, MAX_VALUE_LENGTH, readLines, requireInput, toBinaryString } from "../../lib/io/bytes.js";
 import { openOutputFile } from "../../lib/io/streams.js";
 import { STRING_OVERHEAD } from "../../lib/process/memory.js";
 
@@ -13,7 +13,8 @@ const LINES_PER_TURN = 4096;
 async function inputLines(process: Process, options: CommandOptions, terminator: string): Promise<string[]> {
   if (options.has("e")) return options.operands.map(toBinaryString);
   const range = options.value("i");
-  if (range === undefined) return allLines(process, requireInput(process, options.operands[0] ?? "-"), terminator);
+  const path = options.operands[0] ?? "-";
+  if (range === undefined) return (await readLines(process, requireInput(process, path), terminator)).lines;
   const [, from, to] = /^(\d+)-(\d+)$/.exec(range) ?? [];
   if (from === undefined || Number(to) < Number(from)) throw new UsageError(`invalid range '${range}'`);
   const length = Number(to) - Number(from) + 1;

@@ -96,6 +96,15 @@ export async function tryOrReport<T>(
   }
 }
 
+/** Returns the result of `action`. Turns a SystemError into a `Failure`, whose message has the prefix. */
+export function tryOrFail<T>(errorPrefix: string, action: () => T, Failure = CommandError): T {
+  try {
+    return action();
+  } catch (error) {
+    throw error instanceof SystemError ? new Failure(`${errorPrefix}: ${error.message}`) : error;
+  }
+}
+
 /** Calls `action` for each operand in order, printing any errors. Returns 1 if any operand failed. */
 export async function forEachOperand(
   process: Process,

@@ -2,8 +2,9 @@
  * Input and output helpers for the text commands. They hold data in binary strings, which have one character per byte
  * as in the C locale, so that all bytes are preserved. File names are normal strings.
  */
-import { OutOfMemory, SystemError } from "../../errors.js";
+import { OutOfMemory } from "../../errors.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../kernel/program.js";
+import { tryOrFail } from "../command-line/complain.js";
 import { type CommandOptions, UsageError } from "../command-line/options.js";
 import { Allocation, STRING_OVERHEAD } from "../process/memory.js";
 import { ChunkBuffer } from "./chunk-buffer.js";
@@ -67,12 +68,9 @@ export async function* eachLine(process: Process, input: ProgramInput, terminato
 }
 
 /** Yields the lines of an input, as normal strings without their newlines. */
-export async function* readTextLines(
-  process: Process,
-  input: ProgramInput,
-): AsyncGenerator<{ readonly line: string }, undefined> {
+export async function* readTextLines(process: Process, input: ProgramInput): AsyncGenerator<string, undefined> {
   for await (const { lines } of lineBatches(process, input)) {
-    for (const line of lines) yield { line: fromBinaryString(line) };
+    for (const line of lines) yield fromBinaryString(line);
   }
 }
 
@@ -105,9 +103,6 @@ export async function readLines(
   return { lines, endsWithNewline };
 }
 
-export const allLines = async (process: Process, input: ProgramInput, terminator?: string): Promise<string[]> =>
-  (await readLines(process, input, terminator)).lines;
-
 /** Collects small pieces of output, to write them together. */
 export class BufferedOutput {
   private text = "";
@@ -129,13 +124,8 @@ export class BufferedOutput {
 }
 
 /** Opens an input file. If that fails, throws a UsageError that names the path. */
-export function requireInput(process: Process, path: string): ReturnType<typeof openInput> {
-  try {
-    return openInput(process, path);
-  } catch (error) {
-    throw error instanceof SystemError ? new UsageError(`can't open '${path}': ${error.message}`) : error;
-  }
-}
+export const requireInput = (process: Process, path: string): ReturnType<typeof openInput> =>
+  tryOrFail(`can't open '${path}'`, () => openInput(process, path), UsageError);
 
 /**
  * Reads a script or patterns from `-e` and `-f`, or else from the first operand. Returns them as `lines`, and the

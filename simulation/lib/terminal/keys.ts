@@ -101,3 +101,9 @@ export function parseKey(bytes: Uint8Array, hasAlt = true): TerminalKey | undefi
   const length = utf8CharLength(first);
   return bytes.length < length ? undefined : { length, name: decode(bytes.subarray(0, length)) };
 }
+
+/** Indexes actions by key. Key names are separated by spaces, so a name such as "page down" is written `page-down`. */
+export function bindKeys<T>(bindings: readonly (readonly [keyNames: string, action: T])[]): Record<string, T> {
+  const toKey = (name: string): string => (name === "space" ? " " : name.replace("-", " "));
+  return Object.fromEntries(bindings.flatMap(([keys, action]) => keys.split(" ").map((key) => [toKey(key), action])));
+}

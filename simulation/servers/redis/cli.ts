@@ -101,7 +101,7 @@ class RedisConsole {
   /** Runs the lines of standard input, and returns the highest exit code. Throws RedisConnectionError. */
   async runPipedLines(): Promise<number> {
     await this.client.ensureConnected();
-    for await (const { line } of readTextLines(this.process, openInput(this.process, "-"))) {
+    for await (const line of readTextLines(this.process, openInput(this.process, "-"))) {
       const shouldContinue = await this.runLine(line);
       if (!shouldContinue) break;
     }

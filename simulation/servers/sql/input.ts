@@ -174,7 +174,7 @@ export async function* readScript(
   if (typeof script === "string") {
     for (const line of script.split("\n")) yield* splitter.feed(line);
   } else {
-    for await (const { line } of readTextLines(process, script)) yield* splitter.feed(line);
+    for await (const line of readTextLines(process, script)) yield* splitter.feed(line);
   }
   yield { ...splitter.flush(), isLast: true };
 }

@@ -1,6 +1,6 @@
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../kernel/program.js";
-import { tryOrReport } from "../../../lib/command-line/complain.js";
+import { forEachOperand } from "../../../lib/command-line/complain.js";
 import { CommandError, readOptions } from "../../../lib/command-line/options.js";
 import { lineBatches, MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
 import { openInput, printFiles } from "../../../lib/io/streams.js";
@@ -42,13 +42,10 @@ async function feedPager(
 /** Opens the files, or stdin if there are none. A file that cannot be opened is reported and skipped. */
 async function openInputs(process: Process, paths: readonly string[]): Promise<ReturnType<typeof openInput>[]> {
   const inputs: ReturnType<typeof openInput>[] = [];
-  for (const path of paths.length > 0 ? paths : ["-"]) {
-    const input = await tryOrReport(process, path, () => {
-      if (path !== "-" && process.files.kind(path) === "directory") throw new SystemError("EISDIR");
-      return openInput(process, path);
-    });
-    if (input) inputs.push(input);
-  }
+  await forEachOperand(process, paths.length > 0 ? paths : ["-"], (path) => {
+    if (path !== "-" && process.files.kind(path) === "directory") throw new SystemError("EISDIR");
+    inputs.push(openInput(process, path));
+  });
   return inputs;
 }
 

@@ -2,9 +2,11 @@
  * The pager of `less`. It can display its input before the input has ended. Each input line wraps into one or more
  * screen rows.
  */
+
 import type { WindowSize } from "../../../container/index.js";
 import { Regex, RegexError, withRegexLimit } from "../../../lib/regex/index.js";
 import type { FullScreen, ScreenFrame } from "../../../lib/terminal/full-screen.js";
+import { bindKeys } from "../../../lib/terminal/keys.js";
 import { suffixWithin, textWidth } from "../../../lib/terminal/width.js";
 import { renderRow } from "../characters.js";
 import { type LineSearch, regexSearch, toRegexText } from "../find.js";
@@ -293,8 +295,7 @@ const HELP = "q: leave  Space, b: next page, last page  /: search, n: go on  g, 
 /** `count` is the number that the user typed before the key. */
 type LessAction = (pager: LessPager, count: number | undefined) => void;
 
-/** Key names are separated by spaces, so a name such as "page down" is written `page-down`. */
-const KEY_BINDINGS: readonly (readonly [keyNames: string, action: LessAction])[] = [
+const KEYS = bindKeys<LessAction>([
   ["q Q", (pager) => pager.quit()],
   ["j e enter down ^N ^E ^J", (pager, count = 1) => pager.move(count)],
   ["k y up ^P ^Y ^K", (pager, count = 1) => pager.move(-count)],
@@ -307,10 +308,4 @@ const KEY_BINDINGS: readonly (readonly [keyNames: string, action: LessAction])[]
   ["n", (pager) => pager.findNext()],
   ["N", (pager) => pager.findNext(true)],
   ["h H", (pager) => pager.setMessage(HELP)],
-];
-
-const KEYS: Readonly<Record<string, LessAction>> = Object.fromEntries(
-  KEY_BINDINGS.flatMap(([names, action]) =>
-    names.split(" ").map((name) => [name === "space" ? " " : name.replace("-", " "), action]),
-  ),
-);
+]);

@@ -1,4 +1,5 @@
 /** The text in nano, and the keys that move in it or change it. */
+import { bindKeys } from "../../../lib/terminal/keys.js";
 import { EditBuffer, inOrder, type TextPosition } from "../buffer.js";
 import { toLineIndex, toScreenColumn } from "../characters.js";
 import { backward, forward, nextWord, previousWord, VerticalMoves } from "../moves.js";
@@ -174,7 +175,7 @@ export class NanoText {
 type NanoTextAction = (text: NanoText) => void;
 
 /** Each row lists equivalent keys, separated by spaces. `page-up` stands for the key "page up". */
-const KEY_BINDINGS: readonly (readonly [keys: string, action: NanoTextAction])[] = [
+const ACTION_BY_KEY = bindKeys<NanoTextAction>([
   ["left ^B", (text) => text.moveTo(backward(text.buffer, text.buffer.cursor))],
   ["right ^F", (text) => text.moveTo(forward(text.buffer, text.buffer.cursor))],
   ["up ^P", (text) => text.moveByLines(-1)],
@@ -198,8 +199,4 @@ const KEY_BINDINGS: readonly (readonly [keys: string, action: NanoTextAction])[]
   ["Alt+u Alt+U", (text) => text.undo()],
   ["Alt+e Alt+E", (text) => text.redo()],
   ["Alt+a Alt+A ^^", (text) => text.toggleMark()],
-];
-
-const ACTION_BY_KEY: Readonly<Record<string, NanoTextAction>> = Object.fromEntries(
-  KEY_BINDINGS.flatMap(([keys, action]) => keys.split(" ").map((key) => [key.replace("-", " "), action])),
-);
+]);

@@ -47,11 +47,7 @@ export function wordBack(lines: TextLines, { line, column }: TextPosition, isBig
   for (let i = line; ;) {
     const text = lines[i];
     while (index > 0 && isBlank(text[index - 1])) index--;
-    if (index > 0) {
-      const charClass = classOf(text[index - 1], isBig);
-      while (index > 0 && classOf(text[index - 1], isBig) === charClass) index--;
-      return { line: i, column: index };
-    }
+    if (index > 0) return { line: i, column: wordAround(text, index - 1, isBig)[0] };
     if (i === 0 || (i < line && text === "")) return { line: i, column: 0 };
     i--;
     index = lines[i].length;
@@ -95,18 +91,27 @@ const PAIRS = "()[]{}";
 const entryColumn = (text: string, direction: 1 | -1): number => (direction > 0 ? 0 : text.length - 1);
 
 /** Finds the partner of the bracket at a position. */
-export function matchingBracket(lines: TextLines, { line, column }: TextPosition): TextPosition | undefined {
-  const bracket = lines[line][column];
+export function matchingBracket(lines: TextLines, position: TextPosition): TextPosition | undefined {
+  const bracket = lines[position.line][position.column];
+  return PAIRS.includes(bracket) ? findPartner(lines, position, bracket, 0) : undefined;
+}
+
+/** Scans for the partner of `bracket`. `initialDepth` counts the brackets that are unmatched before the scan. */
+function findPartner(
+  lines: TextLines,
+  from: TextPosition,
+  bracket: string,
+  initialDepth: number,
+): TextPosition | undefined {
   const pairIndex = PAIRS.indexOf(bracket);
-  if (pairIndex < 0) return undefined;
   // Opening brackets have even indexes in PAIRS, and are matched by searching forwards.
   const direction = pairIndex % 2 === 0 ? 1 : -1;
   const partner = PAIRS[pairIndex + direction];
 
-  let depth = 0;
-  for (let i = line; i >= 0 && i < lines.length; i += direction) {
+  let depth = initialDepth;
+  for (let i = from.line; i >= 0 && i < lines.length; i += direction) {
     const text = lines[i];
-    const start = i === line ? column : entryColumn(text, direction);
+    const start = i === from.line ? Math.min(from.column, text.length - 1) : entryColumn(text, direction);
     for (let index = start; index >= 0 && index < text.length; index += direction) {
       if (text[index] === bracket) depth++;
       else if (text[index] === partner) depth--;
@@ -117,21 +122,8 @@ export function matchingBracket(lines: TextLines, { line, column }: TextPosition
 }
 
 /** The opening bracket of this kind that encloses a position. */
-export function enclosingBracket(
-  lines: TextLines,
-  { line, column }: TextPosition,
-  open: string,
-): TextPosition | undefined {
+export function enclosingBracket(lines: TextLines, position: TextPosition, open: string): TextPosition | undefined {
   const close = PAIRS[PAIRS.indexOf(open) + 1];
-  // `depth` counts the closing brackets still to be matched. If the cursor is on the closing bracket, the loop will
-  // count it, so start at 0.
-  let depth = lines[line][column] === close ? 0 : 1;
-  for (let i = line; i >= 0; i--) {
-    for (let index = i === line ? column : lines[i].length - 1; index >= 0; index--) {
-      if (lines[i][index] === close) depth++;
-      else if (lines[i][index] === open) depth--;
-      if (depth === 0) return { line: i, column: index };
-    }
-  }
-  return undefined;
+  // If the cursor is on the closing bracket, the scan will count it.
+  return findPartner(lines, position, close, lines[position.line][position.column] === close ? 0 : 1);
 }

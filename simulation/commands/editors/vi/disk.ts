@@ -1,5 +1,7 @@
 /** vi's file commands: `:w`, `:e` and `:r`. */
+
 import { SystemError, tryCall } from "../../../errors.js";
+import { tryOrFail } from "../../../lib/command-line/complain.js";
 import { isDos, toUnixLineEndings } from "../file.js";
 import { ViError, type ViSession } from "./session.js";
 
@@ -52,15 +54,6 @@ function isNewFile(vi: ViSession, path: string): boolean {
   return tryCall(() => vi.files.read(path) === undefined) ?? false;
 }
 
-function writeText(vi: ViSession, path: string, text: string, isAppended: boolean): void {
-  try {
-    vi.files.write(path, text, { append: isAppended });
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    throw new ViError(`"${path}" E212: Can't open file for writing: ${error.message}`);
-  }
-}
-
 /** Writes the lines from `first` to `last` to a file. Throws ViError if the file cannot be written. */
 export function writeFile(vi: ViSession, path: string, { first, last, isForced, isAppend }: WritingOptions): void {
   if (path === "") throw new ViError("E32: No file name");
@@ -77,7 +70,8 @@ export function writeFile(vi: ViSession, path: string, { first, last, isForced, 
   const lines = isEmpty ? [] : vi.lines.slice(first, last + 1);
   const lineEnding = vi.isDos ? "\r\n" : "\n";
   const text = lines.map((line) => line + lineEnding).join("");
-  writeText(vi, path, text, isAppend);
+  const write = (): void => vi.files.write(path, text, { append: isAppend });
+  tryOrFail(`"${path}" E212: Can't open file for writing`, write, ViError);
 
   if (vi.filePath === "") vi.filePath = path;
   if (path === vi.filePath && isEntireBuffer) vi.buffer.markSaved();

@@ -1,6 +1,6 @@
 /** vi's operators, such as `d`, `c`, `y` and `>`, which act on a range of text. */
 import { inOrder, MAX_TEXT_LENGTH, type TextPosition, TextTooLong } from "../buffer.js";
-import { nextCharIndex } from "../characters.js";
+import { nextCharIndex, toScreenColumn } from "../characters.js";
 import type { ViMotion } from "./motions.js";
 import type { ViSession } from "./session.js";
 import { shiftWidthOf } from "./settings.js";
@@ -79,8 +79,7 @@ export function shift(vi: ViSession, { from, to }: ViRange, delta: number): void
   for (let line = from.line; line <= to.line; line++) {
     const text = vi.lines[line];
     const [blanks] = /^[ \t]*/.exec(text) ?? [""];
-    let width = 0;
-    for (const char of blanks) width += char === "\t" ? tabstop - (width % tabstop) : 1;
+    const width = toScreenColumn(text, blanks.length, tabstop);
     const newWidth = Math.max(0, width + delta * shiftWidthOf(vi.settings));
     const indent = expandtab
       ? " ".repeat(newWidth)

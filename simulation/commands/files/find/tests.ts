@@ -79,6 +79,13 @@ const numericTest =
     const matches = parseComparison(text, option);
     return ({ stat }) => matches(numberOf(stat, process));
   };
+const ownerTest =
+  (noun: string, field: "uid" | "gid", readAccounts: typeof readUsers): TestCompiler =>
+  (text, { files }) => {
+    const id = lookUpId(readAccounts(files), text);
+    if (id === undefined) throw new UsageError(`unknown ${noun} ${text}`);
+    return ({ stat }) => stat[field] === id;
+  };
 const wholePath = (path: string): string => path;
 
 /** Tests that take an argument. */
@@ -109,16 +116,8 @@ const TESTS_WITH_ARGUMENT: Readonly<Record<string, TestCompiler>> = {
     if (time === undefined) throw new UsageError(`I cannot figure out how to interpret '${text}' as a date or time`);
     return ({ stat }) => stat.modified > time;
   },
-  user: (text, { files }) => {
-    const uid = lookUpId(readUsers(files), text);
-    if (uid === undefined) throw new UsageError(`unknown user ${text}`);
-    return ({ stat }) => stat.uid === uid;
-  },
-  group: (text, { files }) => {
-    const gid = lookUpId(readGroups(files), text);
-    if (gid === undefined) throw new UsageError(`unknown group ${text}`);
-    return ({ stat }) => stat.gid === gid;
-  },
+  user: ownerTest("user", "uid", readUsers),
+  group: ownerTest("group", "gid", readGroups),
 };
 const TEST_ALIASES: Readonly<Record<string, string>> = {
   wholename: "path",

@@ -4,7 +4,7 @@ import type { Process, Program } from "../../../kernel/program.js";
 import { runPausable } from "../../../kernel/scheduling/turns.js";
 import { printError, withErrorExitCode } from "../../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions, refuse, UsageError } from "../../../lib/command-line/options.js";
-import { allLines, BufferedOutput, eachFile, toBinaryString } from "../../../lib/io/bytes.js";
+import { BufferedOutput, eachFile, readLines, toBinaryString } from "../../../lib/io/bytes.js";
 import { openOutputFile } from "../../../lib/io/streams.js";
 import { STRING_OVERHEAD } from "../../../lib/process/memory.js";
 import { createSortValueGetter, extractKey, readKey, type SortKey, type SortValue } from "./compare.js";
@@ -133,7 +133,7 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   const sortable = new SortableLines(options);
   const terminator = options.has("z") ? "\0" : "\n";
   const code = await eachFile(process, options.operands, async (input) => {
-    const added = await allLines(process, input, terminator);
+    const { lines: added } = await readLines(process, input, terminator);
     process.allocate(added.length * sortable.computedColumns.length * STRING_OVERHEAD);
     for (const line of added) {
       sortable.add(line);

@@ -2,7 +2,7 @@ import { resultOrError } from "../../../../api/machinery/unless-throws.js";
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../kernel/program.js";
 import { DEV_NULL } from "../../../kernel/streams/descriptor.js";
-import { printError } from "../../../lib/command-line/complain.js";
+import { printErrorAndReturn } from "../../../lib/command-line/complain.js";
 import { parseCount } from "../../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions, UsageError } from "../../../lib/command-line/options.js";
 import { fromBinaryString, requireInput, toBinaryString } from "../../../lib/io/bytes.js";
@@ -153,7 +153,6 @@ export const xargs: Program = async (process) => {
     return runner.code;
   } catch (error) {
     if (!(error instanceof XargsExit)) throw error;
-    await printError(process, error.message);
-    return error.code;
+    return printErrorAndReturn(process, error.message, error.code);
   }
 };

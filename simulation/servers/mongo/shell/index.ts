@@ -270,7 +270,7 @@ async function runShell(process: Process, options: MongoshOptions, client: Mongo
   if (input?.terminal) await shell.runInteractive(input as Descriptor & { readonly terminal: Terminal });
   else {
     const lines = readTextLines(process, process.stdin);
-    await shell.runLines(async () => (await lines.next()).value?.line);
+    await shell.runLines(async () => (await lines.next()).value);
   }
   return 0;
 }
