@@ -50,6 +50,60 @@ describe("awk in BusyBox, Debian 12 and Debian 13", () => {
     expect(await outputs([`BEGIN { ORS = ""; print ${expression} }`])).toEqual(expected);
   });
 
+  it.each([
+    ["gawk's power operator", "BEGIN { print 2 ** 3 }", "8\n", REFUSED, REFUSED],
+    ["the short keyword for functions", "func one() { return 1 } BEGIN { print one() }", "1\n", REFUSED, REFUSED],
+    ["bit operations", "BEGIN { print and(6, 3) }", "2\n", REFUSED, REFUSED],
+    ["a constant that is out of range", "BEGIN { print 1e-400 }", "0\n", REFUSED, REFUSED],
+    [
+      "a parameter with a function's name",
+      "function g() {} function f(g) {} BEGIN { print 1 }",
+      "1\n",
+      REFUSED,
+      REFUSED,
+    ],
+    ["an empty group", 'BEGIN { print "a" ~ /a()/ }', "1\n", REFUSED, REFUSED],
+    ["getline from a directory", 'BEGIN { print (getline line < "/") }', "-1\n", REFUSED, REFUSED],
+    [
+      "the length of a passed array",
+      "function n(a) { return length(a) } BEGIN { x[1]; print n(x) }",
+      REFUSED,
+      REFUSED,
+      "1\n",
+    ],
+    [
+      "the length of a local array",
+      'function n(a) { split("1 2", a); return length(a) } BEGIN { print n() }',
+      "2\n",
+      "2\n",
+      "2\n",
+    ],
+    ["a changed CONVFMT", 'BEGIN { CONVFMT = "%.1f"; print 0.26 "" }', REFUSED, "0.3\n", "0.3\n"],
+    ["a width that is an argument", 'BEGIN { printf "%*d", 3, 7 }', REFUSED, "  7", "  7"],
+    ["NUL in a string", String.raw`BEGIN { print length("a\0b") }`, REFUSED, "3\n", "3\n"],
+    ["a backslash before a zero", String.raw`BEGIN { print length("\\0") }`, "2\n", "2\n", "2\n"],
+    ["an octal escape of an operator", String.raw`BEGIN { print "aa" ~ /^a\53$/ }`, "1\n", "0\n", "0\n"],
+    ["an octal escape in a computed pattern", String.raw`BEGIN { print " " ~ "\\040" }`, REFUSED, "1\n", "1\n"],
+    ["empty matches in gsub", '{ gsub(/a*/, "-"); print; exit }', REFUSED, "- - -b-\n", "- - -b-\n"],
+    ["trimming with gsub", '{ gsub(/^a*| *$/, ""); print; exit }', "  b\n", "  b\n", "  b\n"],
+    [
+      "a lone backslash in a replacement",
+      String.raw`{ sub(/b/, "\\n"); print; exit }`,
+      REFUSED,
+      "a  \\n\n",
+      "a  \\n\n",
+    ],
+    ["sub without a match", '{ sub(/x/, "", $1); print; exit }', "a b\n", "a  b\n", "a  b\n"],
+    ["an anchor in FS", 'BEGIN { FS = "^a" } { print NF; exit }', REFUSED, "2\n", "2\n"],
+    ["split while RS is empty", 'BEGIN { RS = ""; print split("a:b", parts, ":") }', REFUSED, "2\n", "2\n"],
+    ["printing inside print", 'function f() { printf "x" } BEGIN { print 1, f() }', REFUSED, "x1 \n", "x1 \n"],
+    ["closing a missing file", 'BEGIN { getline < "/none"; print close("/none") }', "0\n", "-1\n", "-1\n"],
+    ["a changed left side", "function f() { n = 5; return 1 } BEGIN { n += f(); print n }", "1\n", "6\n", "6\n"],
+    ["CRLF", "BEGIN {\r\nprint 1 }", REFUSED, "1\n", "1\n"],
+  ])("has the real result, or none, for %s", async (_, program, ...expected) => {
+    expect(await outputs([program], "a  b\n")).toEqual(expected);
+  });
+
   it("applies the dialect to separators", async () => {
     const program = String.raw`{ print $1, split($0, parts, "\\d|\\w") }`;
     expect(await outputs(["-F", String.raw`\\s+`, program], "pos t\n")).toEqual(["pos 5\n", "po 1\n", "po 1\n"]);
@@ -74,9 +128,21 @@ describe("awk in BusyBox, Debian 12 and Debian 13", () => {
     "function f(NR) {}",
     "BEGIN { if (0) list[1]; list = 1 }",
     "function f(list) { list[1] = list }",
+    "function f(n) { n++ } BEGIN { if (0) f(list); list[1] }",
+    "function f(list) { list[1] } BEGIN { if (0) f(3) }",
+    "BEGIN { printf }",
+    "BEGIN { for (print 1; 0; ) ; }",
+    'BEGIN { getline < "a" "b" }',
   ])("refuses %s, which only some awks reject", async (program) => {
     expect(await outputs([program])).toEqual([REFUSED, REFUSED, REFUSED]);
   });
+
+  it.each(['BEGIN { RS = "^a" } { n++ }', 'BEGIN { RS = "" } { RS = ":" }'])(
+    "refuses the RS of %s",
+    async (program) => {
+      expect(await outputs([program], "a\n\nb\n")).toEqual([REFUSED, REFUSED, REFUSED]);
+    },
+  );
 
   it("refuses gawk's patterns for files only if the image may have gawk", async () => {
     const withGawk = folder({ usr: folder({ bin: folder({ gawk: file("") }) }) });

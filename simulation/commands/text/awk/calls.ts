@@ -2,7 +2,7 @@
 
 import { isYieldDue, type Pausable } from "../../../../api/machinery/work.js";
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
-import { CommandError } from "../../../lib/command-line/options.js";
+import { CommandError, refuse } from "../../../lib/command-line/options.js";
 import { Regex } from "../../../lib/regex/index.js";
 import { type ReplacementPart, replaceInSteps } from "../../../lib/regex/replace.js";
 import type { ExpressionCompiler } from "./compiler.js";
@@ -10,6 +10,7 @@ import { type AwkArity, BUILTINS } from "./functions.js";
 import type { AwkMachine } from "./machine.js";
 import { splitFields } from "./record.js";
 import type { AwkExpression, AwkTarget } from "./tree.js";
+import { resolveUsage } from "./usage.js";
 import { type AwkValue, InputText, requireArray, requireScalar } from "./values.js";
 
 type AwkCall = Extract<AwkExpression, { kind: "call" }>;
@@ -42,7 +43,8 @@ const SPECIAL_CALLS: Readonly<Record<string, SpecialCall>> = {
 export function compileCall(compiler: ExpressionCompiler, { name, args, location }: AwkCall): void {
   const special = Object.hasOwn(SPECIAL_CALLS, name) ? SPECIAL_CALLS[name] : undefined;
   const arity = special ?? (Object.hasOwn(BUILTINS, name) ? BUILTINS[name] : undefined);
-  if (!arity) throw new CommandError(`${location}: ${unsimulatedOrUnknown(`the function ${name}`)}`);
+  const isMissing = compiler.dialect.isMawk && /^(?:and|x?or|[lr]shift|compl)$/.test(name);
+  if (!arity || isMissing) throw new CommandError(`${location}: ${unsimulatedOrUnknown(`the function ${name}`)}`);
   if (args.length < arity.minArgs) throw new CommandError(`${location}: Too few arguments`);
   if (args.length > arity.maxArgs)
     throw new CommandError(`${location}: ${unsimulatedOrUnknown(`${name} with ${args.length} arguments`)}`);
@@ -63,9 +65,14 @@ export function compileCall(compiler: ExpressionCompiler, { name, args, location
 
 function compileLength(compiler: ExpressionCompiler, [operand = RECORD]: readonly AwkExpression[]): void {
   if (operand.kind === "name") {
-    const getVariable = compiler.resolveVariable(operand.name);
+    const usage = compiler.usageOf(operand.name);
+    // The old mawk takes a parameter for a scalar, unless it has been used as an array before.
+    const isScalar = compiler.dialect.isOldMawk && compiler.locals.includes(operand.name) && !resolveUsage(usage).kind;
+    const getVariable = compiler.resolveVariable(operand.name, isScalar ? "scalar" : undefined);
     compiler.emit((machine) => {
       const variable = getVariable(machine);
+      if (machine.dialect.isBusybox && usage.isPassed && variable.value instanceof Map)
+        refuse("the length of an array that was passed to a function");
       machine.push(
         variable.value instanceof Map ? variable.value.size : machine.toText(requireScalar(variable)).length,
       );
@@ -84,6 +91,8 @@ function compileSplit(compiler: ExpressionCompiler, [text, target, separator]: r
   function* split(machine: AwkMachine): Pausable<void> {
     const fieldSeparator = separator ? machine.stack.pop() : machine.globalVariable("FS").value;
     const pattern = fieldSeparator instanceof Regex ? fieldSeparator : machine.toText(fieldSeparator as AwkValue);
+    if (machine.dialect.isBusybox && machine.globalVariable("RS").value === "" && /^[^ \n]$/.test(`${pattern}`))
+      refuse("split at a character while RS is empty");
     const parts = splitFields(machine.popText(), pattern, machine.dialect);
     const array = requireArray(getVariable(machine));
     array.clear();
@@ -120,13 +129,19 @@ function compileSubstitute(
   compiler.compilePattern(pattern);
   compiler.compileExpression(text);
   function* substitute(machine: AwkMachine): Pausable<void> {
-    const parts = parseReplacement(machine.popText());
+    const replacement = machine.popText();
+    const parts = parseReplacement(replacement);
     const regex = machine.regex(machine.stack.pop());
+    const { isBusybox } = machine.dialect;
+    if (isBusybox && /\\[^\\&]/.test(replacement.replaceAll("\\\\", ""))) refuse("a lone backslash in a replacement");
+    if (isBusybox && isGlobal && replacement !== "" && regex.find("\x01\x01", 1)?.end === 1)
+      refuse("gsub with a pattern that matches between any two characters");
     const before = machine.toText(storage ? storage.load(machine) : machine.pop());
     const result = yield* replaceInSteps(before, regex, { parts, isGlobal, nth: 1 });
     // The target's array key or field number is still on the stack. `store` pops it, so pop it here if nothing is
     // stored.
-    if (result && storage) storage.store(machine, result.text);
+    // BusyBox assigns even without a match, which rebuilds the record.
+    if (storage && (result || isBusybox)) storage.store(machine, result?.text ?? before);
     else if (storage && target.kind !== "name") machine.pop();
     machine.push(result?.count ?? 0);
   }

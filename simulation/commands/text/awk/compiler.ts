@@ -1,16 +1,17 @@
 /** Compiles awk expressions for a stack machine. Each instruction is a closure that takes the machine. */
 import { refuse } from "../../../lib/command-line/options.js";
 import { compileCall } from "./calls.js";
+import type { AwkDialect } from "./dialect.js";
 import type { AwkInstruction, AwkMachine } from "./machine.js";
-import { binaryInstruction, unaryInstruction } from "./operators.js";
+import { binaryInstruction, CALCULATIONS, unaryInstruction } from "./operators.js";
 import { toFieldIndex } from "./record.js";
 import type { AwkExpression, AwkFunction, AwkTarget } from "./tree.js";
+import { type AwkUsage, shareUsage } from "./usage.js";
 import {
   type AwkValue,
   type AwkVariable,
   type InputText,
   isTrue,
-  refuseMixedUse,
   requireArray,
   requireScalar,
   toNumber,
@@ -64,11 +65,14 @@ export class ExpressionCompiler {
   readonly instructions: AwkInstruction[] = [];
   readonly functionEntries = new Map<string, AwkFunctionEntry>();
   /** The local variable names of the function being compiled. */
-  protected locals: string[] = [];
-  /** How each variable was first used, by its scope: the list of locals, or undefined. */
-  private readonly usages = new Map<string[] | undefined, Map<string, string>>();
+  locals: readonly string[] = [];
+  /** By scope, which is a function's list of parameters or undefined. */
+  private readonly usages = new Map<readonly string[] | undefined, Map<string, AwkUsage>>();
 
-  constructor(readonly functions: ReadonlyMap<string, AwkFunction>) {
+  constructor(
+    readonly functions: ReadonlyMap<string, AwkFunction>,
+    readonly dialect: AwkDialect,
+  ) {
     for (const name of functions.keys()) this.functionEntries.set(name, { address: 0, frameSize: 0 });
   }
 
@@ -94,11 +98,14 @@ export class ExpressionCompiler {
     label.address = this.instructions.length;
   }
 
+  usageOf(name: string, locals = this.locals): AwkUsage {
+    return this.usages.getOrInsert(locals.includes(name) ? locals : undefined, new Map()).getOrInsert(name, {});
+  }
+
   /** Returns an accessor for a variable, preferring a local over a global. */
   resolveVariable(name: string, usage?: "array" | "scalar"): (machine: AwkMachine) => AwkVariable {
     const index = this.locals.indexOf(name);
-    const usages = this.usages.getOrInsert(index >= 0 ? this.locals : undefined, new Map());
-    if (usage && usages.getOrInsert(name, usage) !== usage) refuseMixedUse();
+    shareUsage(this.usageOf(name), { kind: usage });
     if (index >= 0) return (machine) => machine.locals[index];
     if (this.functions.has(name)) refuse(`using the function ${name} as a variable`);
     let cached: AwkVariable | undefined;
@@ -257,13 +264,14 @@ export class ExpressionCompiler {
 
   private compileAssignment({ operator, target, value }: Extract<AwkExpression, { kind: "assign" }>): void {
     const storage = this.compileTarget(target);
-    // A compound assignment, such as `+=`, applies the operator before the `=` to the old value.
-    const isCompound = operator !== "=";
-    if (isCompound) this.emit((machine) => machine.push(storage.load(machine)));
+    const calculate = CALCULATIONS[operator.slice(0, -1)];
+    // In a compound assignment, such as `+=`, only BusyBox reads the old value before the right side has run.
+    const readsFirst = calculate && this.dialect.isBusybox;
+    if (readsFirst) this.emit((machine) => machine.push(storage.load(machine)));
     this.compileExpression(value);
-    if (isCompound) this.emit(binaryInstruction(operator.slice(0, -1)));
     this.emit((machine) => {
-      const result = machine.pop();
+      let result = machine.pop();
+      if (calculate) result = calculate(toNumber(readsFirst ? machine.pop() : storage.load(machine)), toNumber(result));
       storage.store(machine, result);
       machine.push(result);
     });
@@ -295,7 +303,10 @@ export class ExpressionCompiler {
     if (node.args.length > callee.parameters.length) refuse(`a call of ${node.name} with too many arguments`);
 
     const entry = this.functionEntries.get(node.name) as AwkFunctionEntry;
-    for (const arg of node.args) {
+    for (const [i, arg] of node.args.entries()) {
+      const parameter = this.usageOf(callee.parameters[i], callee.parameters);
+      parameter.isPassed = true;
+      shareUsage(parameter, arg.kind === "name" ? this.usageOf(arg.name) : { kind: "scalar" });
       if (arg.kind === "name") this.compileVariableArgument(arg.name);
       else this.compileExpression(arg);
     }

@@ -2,6 +2,7 @@ import { runUnobserved } from "../../../files/observer.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
 import { INCOMPLETE_MARKER } from "../../../kernel/supervision/real-image.js";
+import { refuse } from "../../../lib/command-line/options.js";
 import { readText } from "../../../lib/io/streams.js";
 import { Regex, type RegexSyntax } from "../../../lib/regex/index.js";
 import { memoizeRecent } from "../../../lib/text/memoize.js";
@@ -15,24 +16,36 @@ export interface AwkDialect {
   readonly isOldMawk?: true;
   /** Matches the variables and patterns that have a meaning in the real awk, but not here. */
   readonly unsimulatedNames?: RegExp;
+  /** Matches the tokens, with the blanks before them, that the real awk rejects or reads in a way of its own. */
+  readonly unsimulatedTokens?: RegExp;
   toRegex(source: string): Regex;
 }
 
 export const MAX_INT32 = 2 ** 31 - 1;
 
-const regexCompiler = (syntax: RegexSyntax): AwkDialect["toRegex"] =>
-  memoizeRecent((source) => new Regex(source, { extended: true, escapes: "awk", ...syntax }));
+const regexCompiler = (syntax: RegexSyntax, unsimulated?: RegExp): AwkDialect["toRegex"] =>
+  memoizeRecent((source) => {
+    if (unsimulated?.test(source.replaceAll("\\\\", "."))) refuse(`this awk's reading of the pattern ${source}`);
+    return new Regex(source, { extended: true, escapes: "awk", ...syntax });
+  });
 
 const BUSYBOX: AwkDialect = {
   isBusybox: true,
   unsimulatedNames: /^(?:ARGIND|ERRNO|IGNORECASE|RT)$/,
-  toRegex: regexCompiler({ braces: "intervals", keepsBackslashInSets: true }),
+  // BusyBox remembers a number's first conversion, and ends a string at NUL.
+  unsimulatedTokens: /^[ \t]*(?:\r|CONVFMT$|"(?:[^\\]|\\.)*?\\(?:0{1,3}(?![0-7])|x00))/,
+  toRegex: regexCompiler({ braces: "intervals", keepsBackslashInSets: true }, /\\\d/),
 };
-const MAWK: AwkDialect = { isMawk: true, toRegex: regexCompiler({ lacksGnuEscapes: true }) };
+const MAWK_PATTERNS = /\[[.=][^\]]+[.=]\]|(?<!\\)\(\)(?![^[]*\])|\\$/;
+const MAWK: AwkDialect = {
+  isMawk: true,
+  unsimulatedTokens: /^\s*(?:\*\*=?|func|[\d.]+[eE][-+]?(?:[3-9]\d\d|\d{4,}))$/,
+  toRegex: regexCompiler({ lacksGnuEscapes: true }, MAWK_PATTERNS),
+};
 const OLD_MAWK: AwkDialect = {
   ...MAWK,
   isOldMawk: true,
-  toRegex: regexCompiler({ lacksGnuEscapes: true, braces: "plain" }),
+  toRegex: regexCompiler({ lacksGnuEscapes: true, braces: "plain" }, MAWK_PATTERNS),
 };
 const UNKNOWN: AwkDialect = {
   unsimulatedNames: /^(?:ARGIND|BEGINFILE|ENDFILE|ERRNO|FIELDWIDTHS|FPAT|IGNORECASE|PROCINFO|RT)$/,

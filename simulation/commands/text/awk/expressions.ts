@@ -285,7 +285,9 @@ export class ExpressionParser {
   private parseGetline(): AwkExpression {
     const target = this.parseOptionalTarget();
     if (!this.accept("<")) return { kind: "getline", target };
-    return { kind: "getline", target, from: { kind: "file", source: this.parsePrimary() } };
+    const source = this.parsePrimary();
+    if (OPERAND_TOKENS.includes(this.token.kind)) refuse("a concatenation after getline's <, without parentheses");
+    return { kind: "getline", target, from: { kind: "file", source } };
   }
 
   /** Parses the inside of parentheses, where `>` is a comparison even in a `print` statement. */

@@ -1,4 +1,5 @@
 /** awk's built-in functions that take only scalar arguments. */
+import { refuse } from "../../../lib/command-line/options.js";
 import { parseTimeZone, strftime, UTC, zoneAt } from "../../../lib/text/dates.js";
 import type { AwkMachine } from "./machine.js";
 import { formatValues } from "./printf.js";
@@ -48,6 +49,7 @@ function substr(machine: AwkMachine, values: readonly AwkValue[]): string {
 }
 
 function timeFormat(machine: AwkMachine, values: readonly AwkValue[]): string {
+  if (machine.toText(values[0]).length > 100) refuse("a time format of more than 100 characters");
   if (machine.dialect.isMawk) return machine.toText(values[0]) || "%c";
   return values.length > 0 ? machine.toText(values[0]) : `%a %b ${machine.dialect.isBusybox ? "%d" : "%e"} %T %Z %Y`;
 }

@@ -73,7 +73,8 @@ class Operands implements MainInput {
     const { machine } = this;
     const words = machine.globalVariable("ARGV").value as Map<string, AwkValue>;
     while (this.argIndex < toNumber(machine.globalVariable("ARGC").value as AwkValue)) {
-      const word = machine.toText(words.get(String(this.argIndex++)));
+      const key = String(this.argIndex++);
+      const word = machine.toText(machine.dialect.isBusybox ? words.getOrInsert(key, undefined) : words.get(key));
       if (word === "") continue;
       if (tryAssign(machine, word)) continue;
       this.hasTriedInput = true;
@@ -137,7 +138,7 @@ export const awk: Program = withErrorExitCode([1, 2], async (process) => {
   const dialect = findAwkDialect(process);
   const lexer = new AwkLexer(lines.join("\n"), options.value("f") ?? "cmd. line", dialect);
   const program = withRegexLimit(() => new AwkParser(lexer).parse());
-  const compiler = new Compiler(program.functions);
+  const compiler = new Compiler(program.functions, dialect);
   const entryPoints = compiler.compileProgram(program);
   const machine = new AwkMachine(process, dialect, new AwkStreams(process, dialect), compiler.instructions);
 

@@ -62,6 +62,7 @@ export class AwkMachine {
   /** Why the program stopped before its end. */
   stopReason: AwkJump | undefined;
   exitCode = 0;
+  unfinishedLines = 0;
   mainInput: MainInput | undefined;
   /** The seed that `srand()` last set. */
   seed = 0;
@@ -126,6 +127,7 @@ export class AwkMachine {
     this.programCounter = address;
     this.stack.length = 0;
     this.frames.length = 0;
+    this.unfinishedLines = 0;
     const wait = this.runUntilBlocked();
     return wait && this.resume(wait);
   }
@@ -202,6 +204,7 @@ export class AwkMachine {
       if (from === "main") line = await this.mainInput?.next();
       else {
         await this.streams.flush();
+        if (this.dialect.isMawk && this.process.files.kind(name) === "directory") refuse("getline from a directory");
         const reader = this.streams.openInput(from, name);
         if (!reader) return -1;
         line = await reader.next(this.toText(this.globalVariable("RS").value as AwkValue));

@@ -6,7 +6,7 @@ import { COMPARISON_OPERATORS } from "../order.js";
 import type { AwkInstruction, AwkMachine } from "./machine.js";
 import { type AwkValue, compare, isTrue, toNumber } from "./values.js";
 
-const CALCULATIONS: Readonly<Record<string, (left: number, right: number) => number>> = {
+export const CALCULATIONS: Readonly<Record<string, (left: number, right: number) => number>> = {
   "+": (left, right) => left + right,
   "-": (left, right) => left - right,
   "*": (left, right) => left * right,

@@ -41,8 +41,8 @@ export class AwkParser extends ExpressionParser {
       parameters.push(this.expectName());
     }
     if (new Set([name, ...parameters]).size <= parameters.length) refuse("a parameter whose name is in use");
-    if (parameters.some((parameter) => /^(?:F?NR|NF|O?[FR]S)$/.test(parameter)))
-      refuse("a built-in variable as a parameter");
+    if (parameters.some((parameter) => /^(?:F?NR|NF|O?[FR]S|gensub)$/.test(parameter)))
+      refuse("a built-in name as a parameter");
     this.skipNewlines();
     this.functions.set(name, { parameters, body: this.parseBlock() });
   }
@@ -138,6 +138,7 @@ export class AwkParser extends ExpressionParser {
 
   /** Parses one of the three clauses of a `for` loop, which may be empty, and the `end` symbol after it. */
   private parseForClause<T>(end: string, read: () => T): T | undefined {
+    if (this.isAt("print", "printf")) refuse("printing in the head of a for loop");
     const clause = this.isAt(end) ? undefined : read();
     this.expect(end);
     if (end === ";") this.skipNewlines();
@@ -148,6 +149,7 @@ export class AwkParser extends ExpressionParser {
     if (this.isAt("print", "printf")) {
       const kind = this.advance().text as "print" | "printf";
       const items = this.parsePrintItems();
+      if (kind === "printf" && items.length === 0) refuse("printf without a format");
       if (!this.isAt(">", ">>", "|")) return { kind, items };
       const operator = this.advance().text as ">" | ">>" | "|";
       return { kind, items, redirect: { operator, target: this.parseRedirectTarget() } };

@@ -20,12 +20,13 @@ interface AwkConversion {
 
 function formatValue({ flags, width, precision, type }: AwkConversion, value: AwkValue, machine: AwkMachine): string {
   if (type === "s") return padNumber(machine.toText(value).slice(0, precision), width, flags.replaceAll("0", ""));
+  const { isBusybox, isOldMawk } = machine.dialect;
   if (type === "c") {
     const isCode = value !== undefined && isNumeric(value);
+    if (isBusybox && isCode && toNumber(value) > MAX_INT32) refuse(`this awk's overflow of %c above ${MAX_INT32}`);
     const char = isCode ? String.fromCharCode(toNumber(value) & 255) : machine.toText(value).slice(0, 1);
     return padNumber(char, width, flags.replaceAll("0", ""));
   }
-  const { isBusybox, isOldMawk } = machine.dialect;
   if ((isBusybox || isOldMawk) && /[diouxX]/.test(type) && Math.abs(toNumber(value)) >= MAX_INT32 + 1)
     refuse(`this awk's overflow of %${type} above ${MAX_INT32}`);
   const precisionText = precision === undefined ? "" : `.${precision}`;
@@ -53,7 +54,8 @@ export function formatValues(machine: AwkMachine, values: readonly AwkValue[]): 
         precision: match.includes(".") ? resolveNumber(precision) : undefined,
         type,
       };
-      if (!/[csdiouxXeEfFgG]/.test(type)) throw new CommandError(unsimulatedOrUnknown(`the format ${match}`));
+      if (!/[csdiouxXeEfFgG]/.test(type) || (machine.dialect.isBusybox && match.includes("*")))
+        throw new CommandError(unsimulatedOrUnknown(`the format ${match}`));
       const text = formatValue(conversion, takeArgument(), machine);
       length += text.length;
       if (length > MAX_VALUE_LENGTH) throw new OutOfMemory();

@@ -1,14 +1,17 @@
 import { OutOfMemory } from "../../../errors.js";
 import type { Process, ProgramInput } from "../../../kernel/program.js";
+import { refuse } from "../../../lib/command-line/options.js";
 import { fromBytes, MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
 import { Allocation } from "../../../lib/process/memory.js";
 import type { AwkDialect } from "./dialect.js";
+import { hasAnchor } from "./record.js";
 
 /** Splits an input into records, by the current value of RS. */
 export class RecordReader {
   private text = "";
   private position = 0;
   private isAtEof = false;
+  private separator: string | undefined;
   private readonly memory: Allocation;
 
   constructor(
@@ -24,6 +27,7 @@ export class RecordReader {
    * an empty one means blank lines.
    */
   takeBuffered(separator: string): string | undefined {
+    if (separator !== this.separator) this.changeSeparator(separator);
     const record = separator.length === 1 ? this.takeUpToCharacter(separator) : this.takeUpToPattern(separator);
     if (record !== undefined) return record;
 
@@ -33,6 +37,12 @@ export class RecordReader {
     return this.sliceRecord(this.text.length - Number(dropsNewline), this.text.length);
   }
 
+  private changeSeparator(separator: string): void {
+    if (this.separator === "") refuse("changing an empty RS in the middle of an input");
+    if (separator.length > 1 && hasAnchor(separator)) refuse("^ in RS");
+    this.separator = separator;
+  }
+
   private takeUpToCharacter(separator: string): string | undefined {
     const end = this.text.indexOf(separator, this.position);
     return end < 0 ? undefined : this.sliceRecord(end, end + 1);
@@ -40,6 +50,8 @@ export class RecordReader {
 
   private takeUpToPattern(separator: string): string | undefined {
     const isParagraph = separator === "";
+    if (isParagraph && this.dialect.isBusybox && this.isAtEof && /^\n+$/.test(this.text))
+      refuse("an input of blank lines");
     while (isParagraph && this.text[this.position] === "\n") this.position++;
     const rest = this.text.slice(this.position);
     const match = this.dialect.toRegex(isParagraph ? "\n\n+" : separator).find(rest);

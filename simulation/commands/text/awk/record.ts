@@ -1,6 +1,6 @@
 import { countWork, STEPS_PER_ITEM } from "../../../../api/machinery/work.js";
 import { OutOfMemory } from "../../../errors.js";
-import { CommandError } from "../../../lib/command-line/options.js";
+import { CommandError, refuse } from "../../../lib/command-line/options.js";
 import { MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
 import { type Regex, withRegexLimit } from "../../../lib/regex/index.js";
 import type { AwkDialect } from "./dialect.js";
@@ -9,14 +9,18 @@ import { type AwkValue, type AwkVariable, InputText, toNumber } from "./values.j
 /** A limit on field numbers, far above that of any real record. */
 const MAX_FIELDS = 1_000_000;
 
+/** The awks differ in whether `^` matches again after a separator. */
+export const hasAnchor = (separator: string): boolean => /(?:^|[(|])\^/.test(separator);
+
 /** Splits a string by FS, or by the third argument of `split`. */
-export function splitFields(text: string, separator: string | Regex, { toRegex }: AwkDialect): string[] {
+export function splitFields(text: string, separator: string | Regex, { toRegex, isBusybox }: AwkDialect): string[] {
   // The default separator, a space, stands for any run of blanks and newlines.
   if (separator === " ") return text.match(/[^ \t\n]+/g) ?? [];
   if (text === "") return [];
   if (separator === "") return [...text];
   if (typeof separator === "string" && separator.length === 1) return text.split(separator);
 
+  if (isBusybox && typeof separator === "string" && hasAnchor(separator)) refuse("^ in a field separator");
   const regex = typeof separator === "string" ? toRegex(separator) : separator;
   const parts: string[] = [];
   let from = 0;

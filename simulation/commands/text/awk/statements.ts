@@ -1,5 +1,5 @@
 import { countWork } from "../../../../api/machinery/work.js";
-import { CommandError } from "../../../lib/command-line/options.js";
+import { CommandError, refuse } from "../../../lib/command-line/options.js";
 import { type AwkFunctionEntry, createLabel, ExpressionCompiler, type Label } from "./compiler.js";
 import type { AwkJump, AwkMachine } from "./machine.js";
 import { formatValues } from "./printf.js";
@@ -36,9 +36,11 @@ export class Compiler extends ExpressionCompiler {
 
   private compileFunction(name: string, { parameters, body }: AwkFunction): void {
     const entry = this.functionEntries.get(name) as AwkFunctionEntry;
+    if (this.dialect.isMawk && parameters.some((local) => this.functions.has(local)))
+      refuse("a function's name as a parameter");
     this.bindLabel(entry);
     entry.frameSize = parameters.length;
-    this.locals = [...parameters];
+    this.locals = parameters;
     this.currentFunction = entry;
 
     this.compileStatement(body);
@@ -178,7 +180,7 @@ export class Compiler extends ExpressionCompiler {
   private compileForIn({ name, array, body }: Extract<AwkStatement, { kind: "each" }>): void {
     const continueLabel = createLabel();
     const breakLabel = createLabel();
-    const keyVariable = this.resolveVariable(name);
+    const keyVariable = this.resolveVariable(name, "scalar");
     const arrayVariable = this.resolveVariable(array, "array");
     const remainingKeysVariable = this.temporaryVariable();
     this.emit((machine) => {
@@ -213,12 +215,18 @@ export class Compiler extends ExpressionCompiler {
   }
 
   private compilePrint({ kind, items, redirect }: Extract<AwkStatement, { kind: "print" | "printf" }>): void {
-    this.compileExpressions(items);
+    // BusyBox writes each item at once, so a function in a later item prints in the middle of the line.
+    const marksLine = this.dialect.isBusybox && kind === "print" && items.length > 1 && this.functions.size > 0;
+    this.compileExpressions(items.slice(0, 1));
+    if (marksLine) this.emit((machine) => void machine.unfinishedLines++);
+    this.compileExpressions(items.slice(1));
     if (redirect) this.compileExpression(redirect.target);
     if (redirect?.operator === "|")
       this.emit((machine) => machine.streams.flushBeforeStart(machine.toText(machine.stack.at(-1) as AwkValue)));
     const count = items.length;
     this.emit((machine) => {
+      if (marksLine) machine.unfinishedLines--;
+      if (machine.unfinishedLines > 0) refuse("printing inside an item of print");
       const output = redirect
         ? machine.streams.openOutput(redirect.operator, machine.popText())
         : machine.streams.stdout;

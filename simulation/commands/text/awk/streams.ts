@@ -20,6 +20,7 @@ export class AwkStreams {
   readonly stdout: BufferedOutput;
   private readonly outputs = new Map<string, OpenStream<BufferedOutput>>();
   private readonly inputs = new Map<string, OpenStream<RecordReader>>();
+  private readonly unreadable = new Set<string>();
 
   constructor(
     private readonly process: Process,
@@ -43,12 +44,13 @@ export class AwkStreams {
       this.inputs.get(name) ??
       tryCall(() => (kind === "file" ? this.openFileForReading(name) : this.openPipeFromCommand(name)));
     if (stream) this.inputs.set(name, stream);
+    else this.unreadable.add(name);
     return stream?.handle;
   }
 
   /** Closes a stream and returns its exit code, or -1 if no stream has this name. */
   async close(name: string): Promise<number> {
-    let code = -1;
+    let code = this.unreadable.delete(name) && this.dialect.isBusybox ? 0 : -1;
     for (const streams of [this.outputs, this.inputs]) {
       const stream = streams.get(name);
       streams.delete(name);

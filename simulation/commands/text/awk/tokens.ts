@@ -60,6 +60,16 @@ export class AwkLexer extends TextScanner {
   }
 
   next(): AwkToken {
+    const from = this.position;
+    const token = this.readToken();
+    const text = this.source.slice(from, this.position);
+    if (this.dialect.unsimulatedTokens?.test(text))
+      refuse(`this awk's reading of ${JSON.stringify(text.trim() || text)}`);
+    if (token.kind === "number" && this.dialect.isBusybox && this.isFollowedBy(/[xX.]/y)) refuse("a malformed number");
+    return token;
+  }
+
+  private readToken(): AwkToken {
     // Skip blanks, line continuations and comments.
     this.match(/(?:[ \t\r]|\\\r?\n|#[^\n]*)*/y);
     const { source, position: offset, origin, line } = this;
@@ -97,8 +107,10 @@ export class AwkLexer extends TextScanner {
     if (this.isFollowedBy(/\\[\r\n]/y)) refuse("a regular expression of several lines");
     if (this.source[this.position] !== "/") this.fail("Unexpected end of string");
     this.position++;
-    // In a literal, every awk reads `\b` as a backspace.
-    return this.dialect.toRegex(text.replace(/\\./g, (escaped) => (escaped === "\\b" ? "\b" : escaped)));
+    // In a literal, every awk reads `\b` as a backspace. BusyBox also decodes octal escapes, even into operators.
+    const early = this.dialect.isBusybox ? /^\\[b0-7]/ : /^\\b/;
+    const decode = (sequence: string) => (early.test(sequence) ? decodeAwkEscapes(sequence, this.dialect) : sequence);
+    return this.dialect.toRegex(text.replace(/\\(?:[0-7]{1,3}|.)/g, decode));
   }
 
   isFollowedBy(pattern: RegExp): boolean {
