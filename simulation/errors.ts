@@ -105,11 +105,9 @@ export function ignoreSystemError(action: () => void): void {
 }
 
 export function withSetUpError<T>(step: FileSystemSetUpError["step"], path: string, run: () => T): T {
-  try {
-    return run();
-  } catch (error) {
-    throw error instanceof SystemError ? new FileSystemSetUpError(error.code, step, path) : error;
-  }
+  return tryCall(run, ({ code }) => {
+    throw new FileSystemSetUpError(code, step, path);
+  });
 }
 
 /**
@@ -130,11 +128,18 @@ export class ProcessEnded extends Error {
 }
 
 /** Returns the result of `action`, or undefined if a system call fails. */
-export function tryCall<T>(action: () => T): T | undefined {
+export function tryCall<T, F = undefined>(action: () => T, onError?: (error: SystemError) => F): T | F {
   try {
     return action();
   } catch (error) {
-    if (error instanceof SystemError) return undefined;
+    if (error instanceof SystemError) return onError?.(error) as F;
     throw error;
   }
 }
+
+/** Like `tryCall`, but for only one error code. */
+export const unlessFailsWith = <T>(code: SystemError["code"], action: () => T): T | undefined =>
+  tryCall(action, (error) => {
+    if (error.code !== code) throw error;
+    return undefined;
+  });

@@ -1,6 +1,6 @@
 /** Builds a container's mount table from its configuration. */
 import { posix } from "node:path";
-import { SystemError, withSetUpError } from "../errors.js";
+import { SystemError, unlessFailsWith, withSetUpError } from "../errors.js";
 import type { DiskFolder } from "./disk-nodes.js";
 import type { Disks } from "./disks.js";
 import { applyFsGroup } from "./group.js";
@@ -227,12 +227,7 @@ function resolveSubPath(volume: ContainerVolume, subPath: string): ContainerVolu
 }
 
 export function exists(tree: FileTree, path: string): boolean {
-  try {
-    return tree.walk(ROOT_USER, "/", path, true).resolved !== undefined;
-  } catch (error) {
-    if (error instanceof SystemError && error.code === "ENOENT") return false;
-    throw error;
-  }
+  return unlessFailsWith("ENOENT", () => tree.walk(ROOT_USER, "/", path, true).resolved) !== undefined;
 }
 
 const pathAtDepth = (components: readonly string[], count: number): string =>

@@ -1,6 +1,6 @@
 import { isWithin } from "../../api/machinery/paths.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
-import { SystemError } from "../errors.js";
+import { unlessFailsWith } from "../errors.js";
 
 /**
  * A file's owner and mode as containers see them. They are recorded separately instead of being set on the host file.
@@ -139,13 +139,7 @@ export class OwnershipJournal {
   }
 }
 
-function unlessDiskFull(write: () => void): void {
-  try {
-    write();
-  } catch (error) {
-    if (!(error instanceof SystemError && error.code === "ENOSPC")) throw error;
-  }
-}
+const unlessDiskFull = (write: () => void): void => unlessFailsWith("ENOSPC", write);
 
 /** Writes each record under its first path, and its other paths as hard links. */
 function serializeRecords(records: OwnerRecords): string {

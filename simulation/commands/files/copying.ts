@@ -1,7 +1,7 @@
 /** Copies and removes whole trees of files. */
 
 import { isWithin } from "../../../api/machinery/paths.js";
-import { SystemError, tryCall, WriteError } from "../../errors.js";
+import { SystemError, tryCall, unlessFailsWith, WriteError } from "../../errors.js";
 import { mayChangeOwners } from "../../files/capabilities.js";
 import type { Handle, ProcessFiles } from "../../files/files.js";
 import type { Stat } from "../../files/node.js";
@@ -26,12 +26,7 @@ export const baseName = (path: string): string => path.replace(/\/+$/, "").repla
 
 /** Returns a path's metadata without following links, or undefined on ENOENT. Throws other errors. */
 export function lstatIfExists(files: ProcessFiles, path: string): Stat | undefined {
-  try {
-    return files.lstat(path);
-  } catch (error) {
-    if (error instanceof SystemError && error.code === "ENOENT") return undefined;
-    throw error;
-  }
+  return unlessFailsWith("ENOENT", () => files.lstat(path));
 }
 
 export function makeHardLink(files: ProcessFiles, path: string, existing: string): void {

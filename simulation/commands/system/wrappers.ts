@@ -1,7 +1,7 @@
 /** Commands that run other commands. */
 
 import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
-import { SystemError } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { isGnu } from "../../files/users.js";
 import { type Child, waitForChild } from "../../kernel/child.js";
@@ -22,12 +22,8 @@ export async function startOrReport(
   args: readonly string[],
   files?: ProcessFiles,
 ): Promise<Child | number> {
-  try {
-    return process.run({ args, files });
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    return reportFailedStart(process, args[0], error);
-  }
+  const run = (): Child => process.run({ args, files });
+  return tryCall(run, (error) => reportFailedStart(process, args[0], error));
 }
 
 export const timeout: Program = async (process) => {

@@ -1,5 +1,5 @@
 /** Helpers with which commands report errors. */
-import { isOutputError, SystemError, WriteError } from "../../errors.js";
+import { isOutputError, SystemError, tryCall, WriteError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { toGnuMessage, usageExitCode, usageHint } from "./gnu.js";
@@ -98,11 +98,9 @@ export async function tryOrReport<T>(
 
 /** Returns the result of `action`. Turns a SystemError into a `Failure`, whose message has the prefix. */
 export function tryOrFail<T>(errorPrefix: string, action: () => T, Failure = CommandError): T {
-  try {
-    return action();
-  } catch (error) {
-    throw error instanceof SystemError ? new Failure(`${errorPrefix}: ${error.message}`) : error;
-  }
+  return tryCall(action, ({ message }) => {
+    throw new Failure(`${errorPrefix}: ${message}`);
+  });
 }
 
 /** Calls `action` for each operand in order, printing any errors. Returns 1 if any operand failed. */

@@ -1,5 +1,5 @@
 /** Saves the open descriptors of a container's processes, and opens them again in a copy. */
-import { SystemError, tryCall } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import type { SavedDescriptor } from "../../kernel/checkpoint/saved-process.js";
 import { type Opener, open } from "../../kernel/open.js";
@@ -95,14 +95,9 @@ export class DescriptorRestorer {
   }
 
   private reopen({ path, flags, position, lock }: SavedDescriptor & { readonly kind: "path" }): Descriptor {
-    try {
-      const descriptor = open(this.opener, path, flags, position);
-      if (lock && descriptor.file) tryLock(descriptor.file, lock === "shared");
-      return descriptor;
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      // Another container has removed the file since the copy. No process could have found it by its path either.
-      return DEV_NULL;
-    }
+    const descriptor = tryCall(() => open(this.opener, path, flags, position));
+    if (lock && descriptor?.file) tryLock(descriptor.file, lock === "shared");
+    // Another container may have removed the file since the copy. No process could have found it by its path either.
+    return descriptor ?? DEV_NULL;
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import { quote } from "../../../api/machinery/field.js";
-import { SystemError } from "../../errors.js";
+import { SystemError, tryCall } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
 import { readText } from "../../lib/io/streams.js";
 import { parseGoFlags } from "../go/flags.js";
@@ -112,14 +112,11 @@ export async function mounttest(process: Process, args: readonly string[]): Prom
   /** Prints a property of a file, or prints the error and sets the exit code. Does nothing for an empty path. */
   const print = async (inspection: FileInspection, path: string): Promise<void> => {
     if (path === "") return;
-    let text: string;
-    try {
-      text = inspection.describe(process, path);
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      text = inspection.describeError(path, error);
+    const describe = () => inspection.describe(process, path);
+    const text = tryCall(describe, (error) => {
       exitCode = 1;
-    }
+      return inspection.describeError(path, error);
+    });
     await stdout.write(`${text}\n`);
   };
   files.umask = 0;

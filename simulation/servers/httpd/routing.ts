@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { escapePath } from "../../../api/machinery/url.js";
 import { countWork } from "../../../api/machinery/work.js";
-import { SystemError } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { refuseRequest } from "../web/refusal.js";
 import { decidingRequirements } from "./access.js";
@@ -41,13 +41,10 @@ const leadingPaths = (path: string): string[] =>
 
 /** Sections see a missing file's path only up to its first part that is no folder. */
 function findFile(files: ProcessFiles, filePath: string): Pick<HttpdRoute, "kind" | "filePath"> {
-  try {
-    return { filePath, kind: files.stat(filePath).kind === "directory" ? "directory" : "file" };
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    const existing = leadingPaths(filePath).find((path) => files.kind(path) !== "directory");
-    return { filePath: existing ?? filePath, kind: error.code === "EACCES" ? "forbidden" : "missing" };
-  }
+  const stat = () => files.stat(filePath).kind;
+  const kind = tryCall(stat, ({ code }) => (code === "EACCES" ? "forbidden" : "missing"));
+  if (kind !== "forbidden" && kind !== "missing") return { filePath, kind: kind === "directory" ? kind : "file" };
+  return { filePath: leadingPaths(filePath).find((path) => files.kind(path) !== "directory") ?? filePath, kind };
 }
 
 function toRedirect({ args }: HttpdDirective, path: string): HttpdRoute["redirect"] {

@@ -1,6 +1,6 @@
 /** What the image's entry point does with a new data directory. Source: github.com/docker-library/mongo. */
 
-import { SystemError } from "../../errors.js";
+import { SystemError, tryCall } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
 import { CommandError } from "../../lib/command-line/options.js";
 import { listenWhile } from "../../lib/net/listener.js";
@@ -37,12 +37,10 @@ function record(store: MongoStore, changes: readonly Omit<MongoChange, "id">[]):
     id: digestOf(JSON.stringify([store.lastId, changes, change])).slice(0, 12),
     ...change,
   }));
-  try {
-    store.appendToOplog(entries, { isLimited: false });
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
+  const append = () => store.appendToOplog(entries, { isLimited: false });
+  tryCall(append, () => {
     for (const entry of entries) store.apply(entry, 0);
-  }
+  });
 }
 
 /** The entry point sources a shell script, which can therefore use its variables and functions. */

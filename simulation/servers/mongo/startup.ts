@@ -1,6 +1,6 @@
 /** The mistakes in its settings and files that stop a real mongod. */
 import { posix } from "node:path";
-import { SystemError } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
 import { isForeignAddress } from "../../lib/net/listener.js";
 import { isOnVolume } from "../database/data-volume.js";
@@ -52,13 +52,10 @@ export function readKeyFile({ files }: Process, path: string, hasLeftRoot: boole
 
 function checkLogFile(process: Process, path: string): void {
   if (/^\/(?:dev|proc)\//.test(path)) return;
-  try {
-    process.files.open(path, { write: true, append: true, create: true, mode: 0o600 }).close();
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    if (IMAGE_VOLUME.test(path) && !isOnVolume(process, posix.dirname(path))) return;
+  const log = tryCall(() => process.files.open(path, { write: true, append: true, create: true, mode: 0o600 }));
+  if (log) log.close();
+  else if (!IMAGE_VOLUME.test(path) || isOnVolume(process, posix.dirname(path)))
     throw initializationError(`Can't initialize rotatable log file :: caused by :: Failed to open ${path}`);
-  }
 }
 
 /** Throws MongodUsageError or MongodStartError. */

@@ -2,7 +2,7 @@
 
 import { posix } from "node:path";
 import { globSource } from "../../../api/machinery/glob.js";
-import { SystemError } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { formatErrno } from "./messages.js";
 
@@ -171,15 +171,13 @@ export class ParsedConfig {
 
   private open(path: string, errorSuffix: string): StatementScanner {
     this.reads.add(path);
-    try {
-      const bytes = this.files.read(path);
-      this.totalBytes += Math.max(bytes.length, 1024);
-      return new StatementScanner(path, Buffer.from(bytes).toString());
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
+    const read = () => this.files.read(path);
+    const bytes = tryCall(read, (error) => {
       if (error.code === "EISDIR") throw new NginxConfigError(`pread() "${path}" failed ${formatErrno(error)}`);
       throw new NginxConfigError(`open() "${path}" failed ${formatErrno(error)}${errorSuffix}`);
-    }
+    });
+    this.totalBytes += Math.max(bytes.length, 1024);
+    return new StatementScanner(path, Buffer.from(bytes).toString());
   }
 
   /** Appends the directives up to the terminator `end`. */

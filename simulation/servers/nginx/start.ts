@@ -1,6 +1,6 @@
 /** nginx's startup: creates its folders, binds its ports and writes its PID file. */
 
-import { SystemError, WriteError } from "../../errors.js";
+import { SystemError, tryCall, WriteError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import type { ProcessUser } from "../../files/node.js";
 import { findMemberGroups, lookUpId, readGroups, readUsers } from "../../files/users.js";
@@ -35,14 +35,11 @@ const CACHE_FOLDER = "/var/cache/nginx";
 
 /** Runs `work`, and converts a SystemError to a NginxConfigError that names the system call and the path. */
 function withSyscallError(call: string, path: string, work: () => void): void {
-  try {
-    work();
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
+  tryCall(work, (error) => {
     if (error instanceof WriteError)
       throw new NginxConfigError(`pwrite() "${path}" failed ${formatErrno(error)}`, "crit");
     throw new NginxConfigError(`${call}() "${path}" failed ${formatErrno(error)}`);
-  }
+  });
 }
 
 /** Creates nginx's temporary folders. Throws NginxConfigError on failure. Source: ngx_file.c ngx_create_paths. */

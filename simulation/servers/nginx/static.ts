@@ -2,7 +2,7 @@
 import { toHeaderBytes } from "../../../api/http/headers.js";
 import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import { percentEncode } from "../../../api/machinery/url.js";
-import { SystemError } from "../../errors.js";
+import { SystemError, tryCall } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import type { Stat } from "../../files/node.js";
 import { fileBody } from "../../lib/net/http-body.js";
@@ -71,14 +71,12 @@ export function serveStatic(context: NginxRequest): LocationResult {
   if (context.method !== "GET" && context.method !== "HEAD") checkStep(context.scope, "otherMethod");
   if (!["GET", "HEAD", "POST"].includes(context.method)) return { status: 405 };
   const path = filePathOf(context);
-  try {
-    return context.uri.endsWith("/") ? serveFolder(context, path) : serveFile(context, path);
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
+  const serve = () => (context.uri.endsWith("/") ? serveFolder(context, path) : serveFile(context, path));
+  return tryCall(serve, (error) => {
     const message = `open() "${path}" failed ${formatErrno(error)}`;
     if (error.code === "EACCES") return logFailure(context, 403, message);
     return isEnabled(context.scope, "log_not_found", "on") ? logFailure(context, 404, message) : { status: 404 };
-  }
+  });
 }
 
 function serveFile(context: NginxRequest, path: string): NginxResponse {

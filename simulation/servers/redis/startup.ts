@@ -1,6 +1,6 @@
 /** Loads a server's configuration, and finds the mistakes in it that stop a real server. */
 import { posix } from "node:path";
-import { SystemError } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
 import { isConfigurationKnown } from "../../kernel/server-report.js";
 import { isForeignAddress } from "../../lib/net/listener.js";
@@ -40,14 +40,13 @@ const parseValues: StartCheck = (_, config, major) => {
 const checkLogFile: StartCheck = (process, config) => {
   const path = config.get("logfile");
   if (path === "" || /^\/(?:dev|proc)\//.test(path)) return;
-  try {
-    process.files.open(pathIn(process, config, path), { write: true, append: true, create: true, mode: 0o644 }).close();
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
+  const file = pathIn(process, config, path);
+  const touch = () => process.files.open(file, { write: true, append: true, create: true, mode: 0o644 }).close();
+  tryCall(touch, ({ code, message }) => {
     // The real image's VOLUME is writable even if the root file system is not.
-    if (error.code === "EROFS" && pathIn(process, config, path).startsWith("/data/")) return;
-    throw new RedisConfigError(`Can't open the log file: ${error.message}`);
-  }
+    if (code !== "EROFS" || !file.startsWith("/data/"))
+      throw new RedisConfigError(`Can't open the log file: ${message}`);
+  });
 };
 
 const checkModules: StartCheck = (process, config) => {
@@ -86,12 +85,10 @@ const readAclFile: StartCheck = (process, config, major) => {
     );
   const fail = (problem: string): Error =>
     new RedisStartError(`Aborting Redis startup because of ACL errors: ${problem}`);
-  let text: string;
-  try {
-    text = Buffer.from(process.files.read(pathIn(process, config, path))).toString();
-  } catch (error) {
-    throw error instanceof SystemError ? fail(`Error loading ACLs, opening file '${path}': ${error.message}`) : error;
-  }
+  const read = () => Buffer.from(process.files.read(pathIn(process, config, path))).toString();
+  const text = tryCall(read, ({ message }) => {
+    throw fail(`Error loading ACLs, opening file '${path}': ${message}`);
+  });
   // Redis 8.8 allows comments, which 7.4 refuses.
   const lines = (major >= 8 ? text.replace(/^#.*/gm, "") : text).split("\n").map((line) => line.trim().split(/ +/));
   const invalid = lines.findIndex(([keyword, name]) => keyword !== "" && (keyword !== "user" || name === undefined));

@@ -1,4 +1,4 @@
-import { SystemError } from "../../../errors.js";
+import { tryCall } from "../../../errors.js";
 import { type CommandGroup, parseCommandOptions, type RedisCall, toPairs } from "../command.js";
 import { info } from "../info.js";
 import { mapReply, OK, RedisError, type RedisReply, StatusReply, syntaxError, verbatimReply } from "../protocol.js";
@@ -25,13 +25,11 @@ function setConfig({ server, session }: RedisCall, args: string[]): RedisReply {
 
   // Apply the persistence settings. AOF is the append-only file.
   if (settings.get("appendonly") === "yes" && !persistence.aof.isOpen) {
-    try {
-      persistence.startAof();
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
+    const start = () => persistence.startAof();
+    tryCall(start, () => {
       settings.set("appendonly", "no");
       throw settingError("appendonly", "Unable to turn on AOF. Check server logs.");
-    }
+    });
   }
   if (settings.get("appendonly") !== "yes") persistence.close();
   persistence.scheduleSave();
