@@ -55,7 +55,7 @@ export interface LinkNode extends BaseFileNode {
 export interface FolderNode extends BaseFileNode {
   readonly kind: "directory";
   child(name: string): FileTreeNode | undefined;
-  names(): readonly string[];
+  names(readerPid?: number): readonly string[];
   makeFile(name: string, mode: number, owner: FileOwner): FileNode;
   makeFolder(name: string, mode: number, owner: FileOwner): FolderNode;
   makeLink(name: string, target: string, owner: FileOwner): void;

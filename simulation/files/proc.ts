@@ -68,6 +68,7 @@ function formatStatus(info: ProcessInfo, { machine, hasSeccompFilter, noNewPrivi
     VmSize: "    4404 kB",
     VmRSS: "    1024 kB",
     Threads: 1,
+    SigIgn: info.ignoredSignalMask.toString(16).padStart(16, "0"),
     CapPrm: capabilities,
     CapEff: capabilities,
     CapBnd: boundingSet,
@@ -93,15 +94,23 @@ function formatStat(info: ProcessInfo, bootedAt: number): string {
   return `${pid} (${commandName(info)}) S ${fields.join(" ")}\n`;
 }
 
-function descriptorLinks({ machine }: ProcContext, pid: number): FolderContents {
-  const links: Record<string, ReturnType<typeof generatedLink>> = {};
-  for (let fd = 0; fd < MAX_LISTED_DESCRIPTORS; fd++) {
-    const stream = machine.descriptor(pid, fd);
-    if (!stream) continue;
-    const pipeInode = pid * 1000 + fd;
-    links[fd] = generatedLink(stream.terminal ? "/dev/pts/0" : `pipe:[${pipeInode}]`);
-  }
-  return links;
+/** The last process that has listed its own descriptors. It has the folder itself open, as the lowest free one. */
+const listers = new WeakMap<ProcContext, number>();
+
+function descriptorFolder(context: ProcContext, { pid, uid }: ProcessInfo): FolderNode {
+  const entries = (): FolderContents => {
+    const targets = Array.from({ length: MAX_LISTED_DESCRIPTORS }, (_, fd) => {
+      const open = context.machine.descriptor(pid, fd);
+      return open?.terminal ? "/dev/pts/0" : open && (open.file?.path ?? open.device ?? `pipe:[${pid * 1000 + fd}]`);
+    });
+    if (listers.get(context) === pid) targets[targets.indexOf(undefined)] = `/proc/${pid}/fd`;
+    return Object.fromEntries(targets.flatMap((target, fd) => (target ? [[fd, generatedLink(target)]] : [])));
+  };
+  const names = (reader?: number): string[] => {
+    if (reader === pid) listers.set(context, pid);
+    return Object.keys(entries());
+  };
+  return { ...generatedFolder(entries, uid), names };
 }
 
 function processFolder(context: ProcContext, info: ProcessInfo): FolderNode {
@@ -120,7 +129,7 @@ function processFolder(context: ProcContext, info: ProcessInfo): FolderNode {
         uid,
       }),
       exe: generatedLink(command.startsWith("/") ? command : `/bin/${commandName(info)}`),
-      fd: generatedFolder(() => descriptorLinks(context, pid), uid),
+      fd: descriptorFolder(context, info),
       mounts,
       oom_score_adj: generatedFile(() => `${context.limits?.().oomScoreAdj ?? 0}\n`, { mode: 0o644 }),
       root: context.machine.rootOf(pid) ?? generatedLink("/"),

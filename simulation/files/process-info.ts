@@ -11,6 +11,8 @@ export interface ProcessInfo {
   /** What `ps` and `/proc` show instead of the command line, if the program sets it. */
   readonly title?: string;
   readonly env: ReadonlyMap<string, string>;
+  /** Bit 0 stands for signal 1. */
+  readonly ignoredSignalMask: number;
   readonly uid: number;
   readonly user: ProcessUser;
   /** The working directory. */
@@ -27,5 +29,5 @@ export interface ShownMachine {
   readonly network: { readonly address: string };
   processes(): readonly ProcessInfo[];
   rootOf(pid: number): FolderNode | undefined;
-  descriptor(pid: number, fd: number): { readonly terminal?: object } | undefined;
+  descriptor(pid: number, fd: number): { terminal?: object; file?: { path: string }; device?: string } | undefined;
 }

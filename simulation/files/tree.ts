@@ -119,16 +119,23 @@ const isFolder = (location: MountedNode): location is MountedFolder => location.
 
 /** Splits a path into components, in reverse order. A trailing slash becomes `.`, so that only a folder matches. */
 function splitPath(path: string): string[] {
-  const components = path.split("/").filter((component) => component !== "");
-  if (path.endsWith("/")) components.push(".");
-  return components.reverse();
+  const components = path.endsWith("/") ? ["."] : [];
+  for (let end = path.length, start = end; end > 0; end = start - 1) {
+    start = path.lastIndexOf("/", end - 1) + 1;
+    if (start < end) components.push(path.slice(start, end));
+  }
+  return components;
 }
+
+/** A UTF-16 unit takes at most three bytes, so a short text needs no counting. */
+const exceeds = (text: string, maxBytes: number): boolean =>
+  text.length * 3 > maxBytes && Buffer.byteLength(text) > maxBytes;
 
 /** Checks the text of a path, before any lookup. */
 function findPathError(path: string): Errno | undefined {
   if (path === "") return "ENOENT";
   if (path.includes("\0")) return "EINVAL";
-  if (Buffer.byteLength(path) > PATH_MAX) return "ENAMETOOLONG";
+  if (exceeds(path, PATH_MAX)) return "ENAMETOOLONG";
   return undefined;
 }
 
@@ -340,7 +347,7 @@ export class FileTree {
         result = { name, resolved: walk.current };
         continue;
       }
-      if (Buffer.byteLength(name) > NAME_MAX) return "ENAMETOOLONG";
+      if (exceeds(name, NAME_MAX)) return "ENAMETOOLONG";
 
       const child = this.lookUpChild(folder, name);
       result = { folder, name, resolved: child };
@@ -379,7 +386,7 @@ export class FileTree {
     if (propagatedMount) return mountRootOf(propagatedMount);
     const child = node.child(name);
     const isDirectory = child ? child.kind === "directory" : listProvisioned(mount, path).includes(name);
-    if (!isDirectory) return child && { path: absolutePath, node: child, mount };
+    if (!isDirectory || !mount.volume.findProvisioned) return child && { path: absolutePath, node: child, mount };
     const provisioned = this.findProvisionedMount(mount, absolutePath);
     if (provisioned) return mountRootOf(provisioned);
     // A real provisioner would have created the folders above its volume.

@@ -108,7 +108,7 @@ export class FileTreeView implements ProcessFiles {
     const place = this.resolveFolder(path);
     this.checkPermission(place, "read");
     this.observer?.onFileOpened(describeAccess(place.path, place.mount), false);
-    return [...new Set([...place.node.names(), ...listProvisioned(place.mount, place.path)])].sort();
+    return [...new Set([...place.node.names(this.pid), ...listProvisioned(place.mount, place.path)])].sort();
   }
 
   readLink(path: string): string {

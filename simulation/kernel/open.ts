@@ -59,6 +59,7 @@ function createFileDescriptor(handle: Handle, path: string, flags: Opening): Des
 /** Creates an endless stream, such as `/dev/zero` or `/dev/urandom`. */
 const endlessStream = (path: string, generate: (length: number) => Uint8Array): Descriptor => ({
   ...DEV_NULL,
+  device: path,
   origin: { kind: "path", path, flags: {}, position: () => 0 },
   source: {
     read(done) {

@@ -74,6 +74,7 @@ export class PidNamespaces {
       group: 1,
       args: ["/pause"],
       env: new Map(),
+      ignoredSignalMask: 0,
       uid: PAUSE_USER.uid,
       user: PAUSE_USER,
       folder: "/",

@@ -2,6 +2,7 @@
 import type { FolderNode } from "../files/node.js";
 import type { ProcessInfo } from "../files/process-info.js";
 import type { NamespaceMember, PidAllocator } from "./pids.js";
+import { SIGNALS } from "./signals.js";
 import type { Task } from "./task.js";
 
 export class ProcessTable implements NamespaceMember {
@@ -57,8 +58,7 @@ export class ProcessTable implements NamespaceMember {
   }
 
   findClientProcess(): Task | undefined {
-    for (const task of this.byPid.values()) if (task.owner === "client") return task;
-    return undefined;
+    return this.byPid.values().find(({ owner }) => owner === "client");
   }
 
   /** Whether a command of `exec`, a probe or a hook is running. */
@@ -71,8 +71,11 @@ export class ProcessTable implements NamespaceMember {
   }
 
   describe(): ProcessInfo[] {
-    return this.list().map(({ pid, parent, group, args, title, env, files: { user, folder }, startedAt }) => {
-      return { pid, parent, group, args, title, env, uid: user.uid, user, folder, startedAt };
+    return this.list().map((task) => {
+      const { pid, parent, group, args, title, env, startedAt } = task;
+      const { user, folder } = task.files;
+      const ignoredSignalMask = task.ignoredSignals().reduce((mask, name) => mask | (1 << (SIGNALS[name] - 1)), 0);
+      return { pid, parent, group, args, title, env, ignoredSignalMask, uid: user.uid, user, folder, startedAt };
     });
   }
 }

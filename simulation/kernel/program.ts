@@ -113,6 +113,8 @@ export interface Process {
   on(signal: Signal, action: (() => void) | "ignore" | "default"): void;
   /** @internal */
   ignoredSignals(): Signal[];
+  /** @internal The values that `ulimit` has set, by options such as `Sn`. Children inherit them, and nothing enforces them. */
+  limits: Readonly<Record<string, string>>;
   /**
    * Starts a child process. Throws a `SystemError` if the program does not exist (ENOENT) or cannot be run (EACCES,
    * ENOEXEC).

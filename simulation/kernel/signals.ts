@@ -46,17 +46,13 @@ const SIGNAL_MESSAGES: Partial<Readonly<Record<Signal, string>>> = {
 /** Returns the message for a fatal signal, or undefined if shells do not report the signal. */
 export const describeSignal = (signal: Signal): string | undefined => SIGNAL_MESSAGES[signal];
 
-/** Signals whose default action does not terminate the process. */
-export const NON_FATAL_SIGNALS: ReadonlySet<Signal> = new Set([
-  "CHLD",
-  "CONT",
-  "STOP",
-  "TSTP",
-  "TTIN",
-  "TTOU",
-  "URG",
-  "WINCH",
-]);
+/** Whether the signal's default action terminates the process. */
+export const isFatalSignal = (signal: Signal): boolean =>
+  signal in SIGNAL_MESSAGES || signal === "INT" || signal === "PIPE";
+
+/** Whether Linux has a signal of this name or number that `SIGNALS` lacks. */
+export const isUnsimulatedSignal = (text: string): boolean =>
+  /^(?:SIG)?(?:STKFLT|XCPU|XFSZ|VTALRM|PROF|IO|PWR|SYS|RTM(?:IN|AX).*)$|^(?:16|2[4-79]|[3-5]\d|6[0-4])$/i.test(text);
 
 /** Parses a signal name or number, such as `TERM`, `SIGTERM` or `15`. */
 export function parseSignal(text: string): Signal | undefined {

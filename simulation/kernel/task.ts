@@ -18,7 +18,7 @@ import { type Backlog, deliverThrough } from "./network/backlog.js";
 import type { InheritedContext, KernelOptions, TaskOwner } from "./options.js";
 import type { ContainerMachine, Process, ProcessStart, Program, ProgramInput, ProgramOutput } from "./program.js";
 import { SpinDetector } from "./scheduling/spinning.js";
-import { NON_FATAL_SIGNALS, SIGNALS, type Signal } from "./signals.js";
+import { isFatalSignal, SIGNALS, type Signal } from "./signals.js";
 import type { ByteSink, Descriptor } from "./streams/descriptor.js";
 import type { Supervisor } from "./supervision/supervisor.js";
 import { ProcessTrace } from "./supervision/trace.js";
@@ -76,6 +76,7 @@ export class Task implements Process, Child {
   readonly owner: TaskOwner;
   args: readonly string[];
   title?: string;
+  limits: Process["limits"];
   readonly env: Map<string, string>;
   readonly files: ProcessFiles;
   readonly descriptors: Map<number, Descriptor>;
@@ -121,6 +122,7 @@ export class Task implements Process, Child {
     this.backlog = parent?.backlog;
     // The child ignores what its parent ignores, until it sets a handler.
     for (const signal of parent?.ignoredSignals() ?? []) this.signalActions.set(signal, "ignore");
+    this.limits = parent?.limits ?? {};
     this.args = args;
     this.owner = context.owner ?? "client";
     this.skip = context.skip ?? refuseToSkip;
@@ -349,7 +351,7 @@ export class Task implements Process, Child {
     if (action) {
       this.spin.reset();
       this.runCallback(action);
-    } else if (!NON_FATAL_SIGNALS.has(signal) && this.pid !== 1) {
+    } else if (isFatalSignal(signal) && this.pid !== 1) {
       this.endedBy = signal;
       this.end(128 + SIGNALS[signal]);
     }

@@ -35,6 +35,7 @@ export class ShellSyntaxError extends Error {
 export class ShellError extends Error {
   /** The built-in command that has failed. */
   command: string | undefined;
+  isInHereDoc = false;
 
   constructor(
     readonly messages: PerDialect<string>,
@@ -46,9 +47,7 @@ export class ShellError extends Error {
 }
 
 /** A redirection has failed. Unlike an error in an expansion, that ends only the command. */
-export class RedirectionError extends ShellError {
-  override readonly status = [2, 1, 1] as const;
-}
+export class RedirectionError extends ShellError {}
 
 /** The script needs a variable that is not set, under `set -u` or in `${NAME:?}`. */
 export class UnsetVariableError extends ShellError {}

@@ -1,6 +1,7 @@
 /** The shells, and standalone versions of commands such as `echo` and `test`. */
 import type { Process, Program } from "../kernel/program.js";
 import { commandName, printingProgram } from "../lib/command-line/complain.js";
+import { writeAndReturn } from "../lib/io/write.js";
 import { formatEcho } from "./builtins/echo.js";
 import { printf } from "./builtins/printf.js";
 import { test } from "./builtins/test.js";
@@ -26,10 +27,7 @@ export const SHELL_PROGRAMS: Readonly<Record<string, Program>> = {
   bash: createShellProgram("bash"),
   clear,
   dash: createShellProgram("dash"),
-  echo: async (process) => {
-    await process.stdout.write(formatEcho(process.args));
-    return 0;
-  },
+  echo: (process) => writeAndReturn(process.stdout, formatEcho(process.args)),
   false: () => 1,
   printf: (process) =>
     printf({ process, dialect: "ash", env: process.env, printError: errorPrinter(process) }, process.args),

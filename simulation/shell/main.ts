@@ -106,6 +106,7 @@ function runStandardInput(shell: Shell, startup: StartupOptions, hasInteractiveF
   if (input !== DEV_NULL && input === supervisor?.options.streams.get(0)) supervisor?.release();
 
   const isInteractive = input && terminal && (stderr?.terminal || hasInteractiveFlag);
+  if (!isInteractive && startup.rcFile && hasInteractiveFlag) throw unsimulatedError("--rcfile without a terminal");
   return isInteractive ? runInteractive(shell, { ...input, terminal }, startup) : runFromStdin(shell);
 }
 
@@ -145,6 +146,13 @@ function initializeVariables(shell: Shell): void {
   variables.set("PWD", logicalWorkingDir(shell));
   variables.export("PWD");
   if (!variables.find("PATH")) variables.set("PATH", forDialect(DEFAULT_PATHS, shell.dialect));
+  // In bash, the environment can replace UID and EUID.
+  const { parent, files } = shell.process;
+  const ids = shell.isBash ? ["PPID", ...["UID", "EUID"].filter((name) => !variables.find(name))] : ["PPID"];
+  for (const name of ids) {
+    variables.set(name, String(name === "PPID" ? parent : files.user.uid));
+    if (shell.isBash) Object.assign(variables.getWritable(name), { isInteger: true, isReadOnly: true });
+  }
   if (isDash) return;
   const level = Number(variables.find("SHLVL")?.value ?? 0);
   variables.set("SHLVL", String(Number.isInteger(level) ? level + 1 : 1));

@@ -55,8 +55,7 @@ export const stty: Program = async (process) => {
       const isApplied = applySetting(terminal, word);
       // Settings that are not simulated are ignored.
       if (isApplied || isPlausibleSetting(word, i)) continue;
-      await process.stderr.write(`stty: invalid argument '${word}'\n`);
-      return 1;
+      return writeAndReturn(process.stderr, `stty: invalid argument '${word}'\n`, 1);
     }
   }
   return 0;

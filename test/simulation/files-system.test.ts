@@ -56,6 +56,14 @@ describe("/proc, /dev and /sys", () => {
     expect((await first).code).toBe(137);
     expect(files.kind("/proc/1")).toBeUndefined();
   });
+  it.each([
+    ["lists the folder's own descriptor to its reader", "ls /proc/self/fd 3< /dev/null", "0\n1\n2\n3\n4\n"],
+    ["names the file behind a descriptor", "readlink /proc/self/fd/3 3> /tmp/log", "/tmp/log\n"],
+    ["names the device behind a descriptor", "readlink /proc/self/fd/0 < /dev/null", "/dev/null\n"],
+    ["shows the ignored signals", "trap '' HUP TERM; grep SigIgn /proc/self/status", "SigIgn:\t0000000000004001\n"],
+  ])("%s", async (_, script, out) => {
+    expect(await container().run(["sh", "-c", script])).toEqual({ code: 0, out, error: "" });
+  });
   it("provides uptime, meminfo, cpuinfo and mounts", async () => {
     const { files, run } = container();
     const read = (path: string): string => text(files.read(`/proc/${path}`));

@@ -107,6 +107,9 @@ export interface StoredShell {
     };
     exitTrap?: { text: string; status: number };
     getoptsPosition: { index: number; offset: number };
+    getoptsOfCallers?: { index: number; offset: number }[];
+    /** The values of `ulimit`, by options such as `Sn`. */
+    limits?: Map<string, string>;
     substitutionFds: number[];
     ageMs: number;
     folder: string;

@@ -91,9 +91,7 @@ export class TimeSlicer {
 
   private enqueue(container: ContainerWork): Promise<void> {
     return new Promise((resume) => {
-      const queue = this.queues.get(container);
-      if (queue) queue.push(resume);
-      else this.queues.set(container, [resume]);
+      this.queues.getOrInsert(container, []).push(resume);
       this.waitingCount++;
       if (!this.isSliceScheduled) this.scheduleSlice();
     });

@@ -34,6 +34,8 @@ export interface Descriptor {
   readonly terminal?: Terminal;
   /** The open file behind the descriptor. */
   readonly file?: OpenedFile;
+  /** @internal The path of a device, such as `/dev/null`. */
+  readonly device?: string;
   /** @internal */
   readonly origin?: DescriptorOrigin;
   /** @internal Whether the sink takes any amount of output, as the container's log does, and a pipe or file does not. */
@@ -100,6 +102,7 @@ export const DEV_NULL: Descriptor = {
       return noop;
     },
   },
+  device: "/dev/null",
   isUnlimited: true,
   retain: noop,
   release: noop,

@@ -7,13 +7,9 @@ import { Pipe } from "./pipe.js";
  * the pipe is full.
  */
 class Fifo {
-  private readonly pipe = new Pipe();
+  readonly pipe = new Pipe();
   private readers = 0;
   private writers = 0;
-
-  get isEmpty(): boolean {
-    return this.pipe.isEmpty;
-  }
 
   get isIdle(): boolean {
     return this.writers === 0 && this.pipe.isEmpty;
@@ -53,5 +49,6 @@ export const isFifoIdle = (pipe: object): boolean => fifos.get(pipe)?.isIdle ?? 
 
 export function openFifo(pipe: object, path: string, flags: Opening): Descriptor {
   const fifo = fifos.getOrInsertComputed(pipe, () => new Fifo());
-  return { ...fifo.open(flags), origin: { kind: "path", path, flags, position: () => (fifo.isEmpty ? 0 : undefined) } };
+  const position = (): number | undefined => (fifo.pipe.isEmpty ? 0 : undefined);
+  return { ...fifo.open(flags), origin: { kind: "path", path, flags, position } };
 }

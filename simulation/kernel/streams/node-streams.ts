@@ -56,13 +56,9 @@ export function toByteSink(stream: Writable): ByteSink {
   const onClose = settle(false);
   return {
     write(bytes, done) {
-      if (stream.destroyed || stream.writableEnded) {
-        done(false);
-        return noop;
-      }
-      const hasRoom = stream.write(bytes);
-      if (hasRoom) {
-        done(true);
+      const isOpen = !stream.destroyed && !stream.writableEnded;
+      if (!isOpen || stream.write(bytes)) {
+        done(isOpen);
         return noop;
       }
 

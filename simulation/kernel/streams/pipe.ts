@@ -6,6 +6,12 @@ const PIPE_CAPACITY = 65_536;
 const MAX_SEPARATE_CHUNKS = 64;
 const PAGE_BYTES = 4096;
 
+function callAll<T>(pending: Set<(result: T) => void>, result: T): void {
+  const waiting = [...pending];
+  pending.clear();
+  for (const done of waiting) done(result);
+}
+
 export class Pipe implements ByteSource, ByteSink {
   private readonly chunks: Uint8Array[] = [];
   private size = 0;
@@ -19,7 +25,7 @@ export class Pipe implements ByteSource, ByteSink {
     const next = this.chunks.shift();
     if (next) {
       this.size -= next.length;
-      if (this.size < PIPE_CAPACITY) this.wakeWriters(true);
+      if (this.size < PIPE_CAPACITY) callAll(this.pendingWrites, true);
       done(next);
     } else if (this.hasWriter) this.pendingReads.add(done);
     else done(undefined);
@@ -60,12 +66,6 @@ export class Pipe implements ByteSource, ByteSink {
     this.size += bytes.length;
   }
 
-  private wakeWriters(isOpen: boolean): void {
-    const waiting = [...this.pendingWrites];
-    this.pendingWrites.clear();
-    for (const done of waiting) done(isOpen);
-  }
-
   /** Reopens both ends, for a named pipe that is opened again. */
   reopen(): void {
     this.hasReader = true;
@@ -82,16 +82,14 @@ export class Pipe implements ByteSource, ByteSink {
 
   closeWriting = (): void => {
     this.hasWriter = false;
-    const waiting = [...this.pendingReads];
-    this.pendingReads.clear();
-    for (const done of waiting) done(undefined);
+    callAll(this.pendingReads, undefined);
   };
 
   closeReading = (): void => {
     this.hasReader = false;
     this.chunks.length = 0;
     this.size = 0;
-    this.wakeWriters(false);
+    callAll(this.pendingWrites, false);
   };
 }
 

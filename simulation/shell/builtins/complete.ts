@@ -18,13 +18,11 @@ const printRules = (shell: Shell, names: readonly string[]): Promise<number> =>
 /** `optionArgs` holds the same options as they were typed. */
 function createRule(options: CommandOptions, optionArgs: readonly string[]): CompletionRule {
   const [, cobra] = /^__start_(.+)$/.exec(options.value("F") ?? "") ?? [];
-  const program = options.value("C");
-  const words = options.value("W")?.split(/\s+/);
   const optionWords = [...options.values("o"), ...options.values("A")];
   return {
-    ...(cobra === undefined ? {} : { cobraProgram: cobra }),
-    ...(program === undefined ? {} : { program }),
-    ...(words ? { words } : {}),
+    cobraProgram: cobra,
+    program: options.value("C"),
+    words: options.value("W")?.split(/\s+/),
     suggestsFiles:
       options.has("f") ||
       optionWords.some((word) => /^(?:default|bashdefault|file)$/.test(word)) ||

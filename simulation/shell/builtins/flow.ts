@@ -2,7 +2,7 @@
 
 import { singleQuote } from "../../../api/machinery/single-quote.js";
 import { SystemError } from "../../errors.js";
-import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
+import { isUnsimulatedSignal, parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
 import { openInput, readAll } from "../../lib/io/streams.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { decode } from "../../lib/text/encoding.js";
@@ -128,12 +128,7 @@ export const source: ShellBuiltin = async (shell, args) => {
     await runCoroutine(runHook(shell, "RETURN"));
     return status;
   } finally {
-    shell.currentBuiltin = currentBuiltin;
-    shell.isSourcing = isSourcing;
-    shell.inlineSourceName = inlineSourceName;
-    shell.sourcedFileName = sourcedFileName;
-    shell.callStack = callStack;
-    shell.callers = callers;
+    Object.assign(shell, { currentBuiltin, isSourcing, inlineSourceName, sourcedFileName, callStack, callers });
     if (words.length > 0) shell.positional = positional;
   }
 };
@@ -164,6 +159,12 @@ function formatTraps(shell: Shell, names: readonly string[]): string {
   return lines.join("");
 }
 
+async function reportBadTrap(shell: Shell, word: string): Promise<number> {
+  if (shell.isDash) await shell.printStderr(`trap: ${word}: bad trap\n`);
+  else await shell.printError(`${word}: invalid signal specification`);
+  return 1;
+}
+
 export const trap: ShellBuiltin = async (shell, args) => {
   const words = args.slice(args[1] === "--" ? 2 : 1);
   if (words.length === 0 || words[0] === "-p")
@@ -177,18 +178,11 @@ export const trap: ShellBuiltin = async (shell, args) => {
     const event = parseTrapEvent(word, shell);
     // A shell cannot trap a signal that was ignored when it started, as INT is in a background job.
     if (event && shell.ignoredAtStart.includes(event)) continue;
-    if (event) {
-      shell.traps.set(event, action === "-" ? undefined : action, shell.functionDepth);
-      continue;
-    }
-    if (shell.isDash) await shell.printStderr(`trap: ${word}: bad trap\n`);
-    else await shell.printError(`${word}: invalid signal specification`);
-    status = 1;
+    if (event) shell.traps.set(event, action === "-" ? undefined : action, shell.functionDepth);
+    else if (isUnsimulatedSignal(word)) shell.warnOfIgnored(`the signal ${word}`);
+    else status = await reportBadTrap(shell, word);
   }
   return status;
 };
 
-export const times: ShellBuiltin = async (shell) => {
-  await shell.process.stdout.write("0m0.000s 0m0.000s\n0m0.000s 0m0.000s\n");
-  return 0;
-};
+export const times: ShellBuiltin = ({ process }) => writeAndReturn(process.stdout, "0m0.000s 0m0.000s\n".repeat(2));

@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
 import { SystemError, tryCall } from "../../errors.js";
+import { writeAndReturn } from "../../lib/io/write.js";
 import { ShellError, unsimulatedError } from "../errors.js";
 import type { Shell, ShellBuiltin } from "../state/shell.js";
 
@@ -55,7 +56,5 @@ export const cd: ShellBuiltin = async (shell, args) => {
   return 0;
 };
 
-export const pwd: ShellBuiltin = async (shell, args) => {
-  await shell.process.stdout.write(`${args[1] === "-P" ? shell.process.files.folder : logicalWorkingDir(shell)}\n`);
-  return 0;
-};
+export const pwd: ShellBuiltin = (shell, args) =>
+  writeAndReturn(shell.process.stdout, `${args[1] === "-P" ? shell.process.files.folder : logicalWorkingDir(shell)}\n`);

@@ -1,3 +1,4 @@
+import { writeAndReturn } from "../../lib/io/write.js";
 import { formatColumns } from "../../lib/text/columns.js";
 import { decode } from "../../lib/text/encoding.js";
 import { ShellError, unsimulatedError } from "../errors.js";
@@ -21,10 +22,7 @@ import { test } from "./test.js";
 import { withUsage } from "./usage.js";
 import { declare, exportBuiltin, letBuiltin, readonly, setElement, unset } from "./variables.js";
 
-const echo: ShellBuiltin = async ({ process, dialect }, args) => {
-  await process.stdout.write(formatEcho(args, dialect));
-  return 0;
-};
+const echo: ShellBuiltin = ({ process, dialect }, args) => writeAndReturn(process.stdout, formatEcho(args, dialect));
 const testBuiltin: ShellBuiltin = (shell, args) => {
   const isVariableSet = shell.isBash ? (name: string): boolean => variableHasValue(shell, name) : undefined;
   const statusOrError = test(shell.process, args, shell.dialect, isVariableSet);
@@ -52,8 +50,7 @@ const help: ShellBuiltin = async ({ process, dialect }, args) => {
     names.map((name) => name.length),
     { width: Math.max(width, 20), isByRow: false, isGnu: false },
   );
-  await process.stdout.write(`The shell itself has these commands. Tab lists all others.\n\n${list}`);
-  return 0;
+  return writeAndReturn(process.stdout, `The shell itself has these commands. Tab lists all others.\n\n${list}`);
 };
 const unsimulatedBuiltin: ShellBuiltin = (_, [name]) => {
   throw unsimulatedError(name);

@@ -1,6 +1,6 @@
 /** Job-control builtins. A job's exit status is that of its last process. */
 
-import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
+import { isUnsimulatedSignal, parseSignal, type Signal } from "../../kernel/signals.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { sendSignal, splitSignal } from "../../lib/process/signals.js";
 import { ShellError, unsimulatedError } from "../errors.js";
@@ -130,13 +130,11 @@ export const disown: ShellBuiltin = (shell, args) => {
   return jobs.every((job) => job) ? 0 : 1;
 };
 
-/** The output of `kill -l`: all signal names, or the name for one number. */
-function formatSignalNames(number: string | undefined): string {
-  const names = Object.keys(SIGNALS) as Signal[];
-  // The argument can be a signal number, or an exit status (128 plus the signal number). `% 128` handles both.
-  const found =
-    number === undefined ? names : names.filter((signalName) => SIGNALS[signalName] === Number(number) % 128);
-  return found.map((signalName) => `${signalName}\n`).join("");
+/** Runs `kill -l` for a signal's number, or an exit status (128 plus that number). */
+function printSignalName(shell: Shell, [, ...words]: readonly string[]): Promise<number> {
+  const signal = words.length === 2 ? parseSignal(String(Number(words[1]) % 128)) : undefined;
+  if (!signal) throw unsimulatedError(words.join(" "));
+  return writeAndReturn(shell.process.stdout, `${signal}\n`);
 }
 
 function printKillUsage(shell: Shell): Promise<void> {
@@ -175,26 +173,24 @@ function printKillFailure(shell: Shell, word: string, pid: number): Promise<void
 }
 
 export const kill: ShellBuiltin = async (shell, args) => {
-  if (args[1] === "-L" || (args[1] === "-l" && (args.length > 3 || !/^(?!128)\d*$/.test(args[2] ?? ""))))
-    throw unsimulatedError(args.slice(1).join(" "));
-  if (args[1] === "-l") return writeAndReturn(shell.process.stdout, formatSignalNames(args[2]));
+  if (args[1] === "-l" || args[1] === "-L") return printSignalName(shell, args);
 
   const { name, rest: words } =
     args[1] === "-n" && !shell.isBash ? { name: "n", rest: [] } : splitSignal(args.slice(1));
   // Signal 0 only checks that the process exists.
   const signal = name === "0" ? undefined : parseSignal(name);
-  const { dialect } = shell;
+  if (isUnsimulatedSignal(name)) throw unsimulatedError(`the signal ${name}`);
   if (!signal && name !== "0") {
     await shell.printAppletError([
       `Illegal option -${name[0]}`,
       `bad signal name '${name}'`,
       `${name}: invalid signal specification`,
     ]);
-    return forDialect([2, 1, 1], dialect);
+    return forDialect([2, 1, 1], shell.dialect);
   }
   if (words.length === 0) {
     await printKillUsage(shell);
-    return forDialect([2, 1, 2], dialect);
+    return forDialect([2, 1, 2], shell.dialect);
   }
 
   let status = 0;

@@ -58,8 +58,6 @@ export const type: ShellBuiltin = async (shell, args) => {
   const formatMeaning = (name: string, meaning: CommandMeaning): string => {
     if (printsPathOnly) return meaning.kind === "file" ? `${meaning.text}\n` : "";
     if (printsKindOnly) return `${meaning.kind}\n`;
-    if (meaning.kind === "function" && shell.isBash && shell.process.descriptors.get(1) !== DEV_NULL)
-      shell.warnOfIgnored("the text of a function");
     return `${name} is ${describeCommand(shell, meaning)}\n`;
   };
 
@@ -68,6 +66,8 @@ export const type: ShellBuiltin = async (shell, args) => {
     const meaning = (args.includes("-P") ? lookUpFile : lookUpCommand)(shell, name);
     if (meaning) {
       await shell.process.stdout.write(formatMeaning(name, meaning));
+      const printsBody = meaning.kind === "function" && shell.isBash && !printsKindOnly && !printsPathOnly;
+      if (printsBody && shell.process.descriptors.get(1) !== DEV_NULL) throw unsimulatedError("the text of a function");
       continue;
     }
     status = notFoundStatus(shell);

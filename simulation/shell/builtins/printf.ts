@@ -7,7 +7,7 @@ import { parseTimeZone, strftime } from "../../lib/text/dates.js";
 import { decode, encode } from "../../lib/text/encoding.js";
 import { formatNumber, MAX_WIDTH } from "../../lib/text/format.js";
 import { unsimulatedError } from "../errors.js";
-import type { Dialect, PerDialect } from "../syntax/dialect.js";
+import { type Dialect, forDialect, type PerDialect } from "../syntax/dialect.js";
 import { expandEscapes, quoteControlCharacters } from "../syntax/escapes.js";
 
 /**
@@ -44,10 +44,18 @@ export async function printf(
     return 2;
   }
   const formatter = new PrintfFormatter(format, values, context);
-  const bytes = await runPausable(process, formatter.run());
-  if (store) store(bytes);
-  else if (bytes.length > 0) await process.stdout.write(bytes);
-  for (const error of formatter.errors) await printError(error);
+  const text = await runPausable(process, formatter.run());
+  let written = 0;
+  for (const [i, error] of formatter.errors.entries()) {
+    // Dash buffers all output, bash the current line, and ash nothing.
+    const pending = text.slice(written, formatter.errorOffsets[i]);
+    const flushed = store ? 0 : forDialect([0, pending.length, pending.lastIndexOf("\n") + 1], context.dialect);
+    if (flushed > 0) await process.stdout.write(encode(pending.slice(0, flushed)));
+    written += flushed;
+    await printError(error);
+  }
+  if (store) store(encode(text));
+  else if (written < text.length) await process.stdout.write(encode(text.slice(written)));
   return formatter.hasInvalidDirective && context.dialect === "dash" ? 2 : Number(formatter.errors.length > 0);
 }
 
@@ -86,6 +94,8 @@ function describeInvalidDirective(directive: string, letter: string | undefined,
 /** Builds the output of one `printf` call, consuming the arguments as directives need them. */
 class PrintfFormatter {
   readonly errors: PerDialect<string>[] = [];
+  /** The length of the output before each error. */
+  readonly errorOffsets: number[] = [];
   /** Last first. */
   private readonly remainingArgs: string[];
   private readonly text = new TextBuilder();
@@ -101,34 +111,36 @@ class PrintfFormatter {
     this.remainingArgs = args.toReversed();
   }
 
-  *run(): Pausable<Uint8Array> {
+  *run(): Pausable<string> {
     const { remainingArgs } = this;
     do {
       const argCountBefore = remainingArgs.length;
       yield* this.applyFormatOnce();
       if (remainingArgs.length === argCountBefore) break;
     } while (remainingArgs.length > 0 && !this.isStopped);
-    return encode(this.text.toString());
+    return this.text.toString();
   }
 
   private *applyFormatOnce(): Pausable<void> {
     const { format } = this;
     let literalStart = 0;
     for (const match of format.matchAll(DIRECTIVE)) {
-      this.appendLiteral(format.slice(literalStart, match.index));
+      this.text.add(this.expand(format.slice(literalStart, match.index), "format"));
       if (this.isStopped) return;
+      const { length } = this.text;
       this.appendDirective(match);
+      while (this.errorOffsets.length < this.errors.length) this.errorOffsets.push(length);
       if (this.isStopped) return;
       literalStart = match.index + match[0].length;
       if (isYieldDue()) yield;
     }
-    this.appendLiteral(format.slice(literalStart));
+    this.text.add(this.expand(format.slice(literalStart), "format"));
   }
 
-  private appendLiteral(literal: string): void {
-    const { text, isStopped } = expandEscapes(literal, "format", this.context.dialect);
-    this.text.add(text);
+  private expand(escaped: string, source: "format" | "argument"): string {
+    const { text, isStopped } = expandEscapes(escaped, source, this.context.dialect);
     this.isStopped ||= isStopped;
+    return text;
   }
 
   private appendDirective(match: RegExpExecArray): void {
@@ -155,14 +167,9 @@ class PrintfFormatter {
   }
 
   private appendNextArgument(directive: FormatDirective): void {
-    const value = this.remainingArgs.pop();
-    if (directive.letter === "b") {
-      const { text, isStopped } = expandEscapes(value ?? "", "argument", this.context.dialect);
-      this.text.add(formatDirective({ ...directive, letter: "s" }, text, this.errors, this.context.dialect));
-      this.isStopped ||= isStopped;
-    } else {
-      this.text.add(formatDirective(directive, value, this.errors, this.context.dialect));
-    }
+    const next = this.remainingArgs.pop();
+    const value = directive.letter === "b" ? this.expand(next ?? "", "argument") : next;
+    this.text.add(formatDirective(directive, value, this.errors, this.context.dialect));
   }
 }
 
@@ -195,8 +202,8 @@ function formatDirective(
   dialect: Dialect,
 ): string {
   const hasPrecision = precision !== undefined && precision >= 0;
-  if (letter === "s" && !hasPrecision) return padded(value ?? "", flags, width);
-  if (letter === "s") return padded(firstBytes(value ?? "", precision), flags, width);
+  if (letter === "s" || letter === "b")
+    return padded(hasPrecision ? firstBytes(value ?? "", precision) : (value ?? ""), flags, width);
   if (letter === "c") return padded(firstBytes(value || "\0", 1), flags, width);
   if (flags.includes("#") && /[aefg]/i.test(letter)) errors.push(notSimulatedMessage(`the flag # of %${letter}`));
   if (letter === "q") return padded(shellQuote(value ?? ""), flags, width);

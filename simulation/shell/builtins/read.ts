@@ -1,5 +1,5 @@
 import { countWork } from "../../../api/machinery/work.js";
-import { OutOfMemory } from "../../errors.js";
+import { OutOfMemory, SystemError } from "../../errors.js";
 import type { Child } from "../../kernel/child.js";
 import type { ByteSource } from "../../kernel/streams/descriptor.js";
 import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
@@ -38,7 +38,8 @@ interface ReadLimits {
 }
 
 /** Waits for the next chunk. Without one, returns the exit status: at EOF, the timeout or a trapped signal. */
-async function waitForInput({ traps }: Shell, source: ByteSource, timer?: Child): Promise<Uint8Array | number> {
+async function waitForInput(shell: Shell, source: ByteSource, timer?: Child): Promise<Uint8Array | number> {
+  const { traps } = shell;
   let cancelRead = (): void => {};
   let unusedBytes: Uint8Array | undefined;
   const pendingRead = new Promise<{ readonly bytes: Uint8Array | undefined }>((resolve) => {
@@ -53,6 +54,11 @@ async function waitForInput({ traps }: Shell, source: ByteSource, timer?: Child)
     if (typeof next === "number") return TIMED_OUT;
     unusedBytes = undefined;
     return next.bytes ?? 1;
+  } catch (error) {
+    if (!(error instanceof SystemError) || error.code !== "EISDIR") throw error;
+    // The others take that for the end of the input.
+    if (shell.isBash && shell.currentBuiltin === "read") await shell.printError(`read error: 0: ${error.message}`);
+    return 1;
   } finally {
     // If the wait has ended otherwise, the input belongs to the next reader.
     cancelRead();
@@ -239,7 +245,8 @@ export const read: ShellBuiltin = async (shell, args) => {
 
   if (!options.has("r") && (options.has("n") || options.has("N")) && line.text.includes("\\"))
     throw unsimulatedError("counting backslashes without -r");
-  assignLine(shell, options, line.text);
+  // Ash drops an unfinished line at the timeout.
+  if (shell.isBash || line.status !== TIMED_OUT) assignLine(shell, options, line.text);
   return line.status;
 };
 

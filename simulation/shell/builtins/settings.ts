@@ -5,7 +5,7 @@ import { writeAndReturn } from "../../lib/io/write.js";
 import { applyModeSpec } from "../../lib/text/modes.js";
 import { ShellError, unsimulatedError } from "../errors.js";
 import { BASH_OPTIONS, isOptionOn, OPTIONS_BY_LETTER } from "../state/options.js";
-import type { Shell, ShellBuiltin } from "../state/shell.js";
+import { GETOPTS_START, type Shell, type ShellBuiltin } from "../state/shell.js";
 import { specialParameter } from "../state/special.js";
 import { requireVariableName } from "../state/variables.js";
 import { formatVariables } from "./listing.js";
@@ -91,10 +91,7 @@ export function updateExportedOptions(shell: Shell): void {
 }
 
 export const set: ShellBuiltin = async (shell, args) => {
-  if (args.length === 1) {
-    await shell.process.stdout.write(formatVariables(shell));
-    return 0;
-  }
+  if (args.length === 1) return writeAndReturn(shell.process.stdout, formatVariables(shell));
 
   let result: ReturnType<typeof setOptions>;
   try {
@@ -116,7 +113,7 @@ export const set: ShellBuiltin = async (shell, args) => {
   const operands = args.slice(marker === "-" || marker === "--" ? nextIndex + 1 : nextIndex);
   if (marker !== "--" && operands.length === 0) return 0;
   shell.positional = operands;
-  if (!shell.isBash) shell.getoptsPosition = { ...shell.getoptsPosition, offset: 0 };
+  if (!shell.isBash) shell.getoptsPosition = GETOPTS_START;
   return 0;
 };
 
@@ -143,16 +140,15 @@ export const shift: ShellBuiltin = (shell, args) => {
     return 1;
   }
   shell.positional = shell.positional.slice(count);
+  if (!shell.isBash) shell.getoptsPosition = GETOPTS_START;
   return 0;
 };
 
 /** Returns the 1-based number of the word that `getopts` reads next, and the offset in that word. */
 function findGetoptsPosition(shell: Shell): { readonly index: number; readonly offset: number } {
   const { index, offset } = shell.getoptsPosition;
-  const assigned = Number(shell.get("OPTIND") ?? 1);
-  if (!shell.isBash && !(assigned >= 0)) throw unsimulatedError("an OPTIND that is no index");
-  if (assigned !== index) return { index: Math.max(1, assigned || 1), offset: 1 };
-  if (offset === 0) return { index: 1, offset: 1 };
+  if (!shell.isBash && !(index >= 0)) throw unsimulatedError("an OPTIND that is no index");
+  if (offset === 0 || !(index >= 1)) return { index: 1, offset: 1 };
   return { index: index - Number(offset > 1 && !shell.isBash), offset };
 }
 
@@ -190,8 +186,8 @@ export const getopts: ShellBuiltin = async (shell, [, spec, name, ...explicitWor
   // In dash and ash, OPTIND passes a word such as `-abc` at its first letter.
   const isInWord = option.usedWords === undefined && offset + 1 < word.length;
   const next = Math.min(index + (isInWord && shell.isBash ? 0 : (option.usedWords ?? 1)), words.length + 1);
-  shell.getoptsPosition = { index: next, offset: isInWord ? offset + 1 : 1 };
   variables.set("OPTIND", String(next));
+  shell.getoptsPosition = { index: next, offset: isInWord ? offset + 1 : 1 };
   if (option.value !== undefined) variables.set("OPTARG", option.value);
   else if (isOption || !shell.isDash) variables.unset("OPTARG");
   variables.set(requireVariableName(name), option.result);
@@ -207,8 +203,10 @@ export const umask: ShellBuiltin = async (shell, args) => {
       const bits = 7 & ~(files.umask >> (6 - 3 * i));
       return `${userClass}=${bits & 4 ? "r" : ""}${bits & 2 ? "w" : ""}${bits & 1 ? "x" : ""}`;
     });
-    await stdout.write(args[1] === "-S" ? `${rights.join(",")}\n` : `${files.umask.toString(8).padStart(4, "0")}\n`);
-    return 0;
+    return writeAndReturn(
+      stdout,
+      `${args[1] === "-S" ? rights.join(",") : files.umask.toString(8).padStart(4, "0")}\n`,
+    );
   }
   const isPlain = /^(?:\d{1,4}|(?:[ugoa]*[-+=][rwx]*(?:,(?!$)|$))+)$/.test(word);
   if (!isPlain && !shell.isBash && /^$|[-+=]/.test(word)) throw unsimulatedError(`the mode '${word}'`);
@@ -224,22 +222,23 @@ export const umask: ShellBuiltin = async (shell, args) => {
 
 /** Remembers the limits without enforcing them. */
 export const ulimit: ShellBuiltin = async (shell, args) => {
+  const { process } = shell;
   const { letters, words } = splitFlags(args);
   const [resource = "f", ...others] = letters.replace(/[-SH]/g, "");
   const limitOf = (kind: string): string =>
-    shell.limits[kind + resource] ?? (resource === "n" ? "1048576" : "unlimited");
+    process.limits[kind + resource] ?? (resource === "n" ? "1048576" : "unlimited");
   // Whether a hard limit can be raised again depends on a capability, and few descriptors make redirections fail.
   const value = Number(words[0]);
-  const isNoticeable = value > Number(shell.limits[`H${resource}`]) || (resource === "n" && value < 16);
+  const isNoticeable = value > Number(process.limits[`H${resource}`]) || (resource === "n" && value < 16);
   const isList = resource === "a" || (words.length === 0 && others.length > 0);
   // A list that only goes to the log changes no result.
-  if (isNoticeable || (isList && !shell.process.descriptors.get(1)?.isUnlimited))
-    throw unsimulatedError(args.join(" "));
+  if (isNoticeable || (isList && !process.descriptors.get(1)?.isUnlimited)) throw unsimulatedError(args.join(" "));
   if (words.length > Number(!isList) && shell.isDash) throw new ShellError("too many arguments");
   if (words.length === 0 && !isList)
-    return writeAndReturn(shell.process.stdout, `${limitOf(letters.includes("H") ? "H" : "S")}\n`);
+    return writeAndReturn(process.stdout, `${limitOf(letters.includes("H") ? "H" : "S")}\n`);
   const limit = words[0] === "hard" ? limitOf("H") : (words[0] ?? limitOf("S"));
-  for (const kind of letters.match(/[SH]/g) ?? ["S", "H"]) shell.limits = { ...shell.limits, [kind + resource]: limit };
-  await warnOfIgnored(shell.process, [args.join(" ")]);
+  for (const kind of letters.match(/[SH]/g) ?? ["S", "H"])
+    process.limits = { ...process.limits, [kind + resource]: limit };
+  await warnOfIgnored(process, [args.join(" ")]);
   return 0;
 };

@@ -50,11 +50,8 @@ class TestEvaluator {
 
   /** Creates the error for a word that follows a complete expression. */
   private extraWordError(next: string): TestSyntaxError {
-    const { length } = this.words;
-    let bashMessage: string;
-    if (length === 2) bashMessage = `${this.words[0]}: unary operator expected`;
-    else if (length === 3) bashMessage = `${this.words[1]}: binary operator expected`;
-    else bashMessage = "too many arguments";
+    const [operator, arity] = this.words.length === 2 ? [this.words[0], "unary"] : [this.words[1], "binary"];
+    const bashMessage = this.words.length > 3 ? "too many arguments" : `${operator}: ${arity} operator expected`;
     return new TestSyntaxError([
       `${this.words[this.position - 1] ?? next}: unexpected operator`,
       `${next}: unknown operand`,

@@ -57,8 +57,7 @@ async function printVariables(
     const prefix = shell.isBash ? `declare ${formatAttributes(variable)}` : command;
     text += `${prefix} ${name}${formatInitializer(shell, variable)}\n`;
   }
-  await shell.process.stdout.write(text);
-  return 0;
+  return writeAndReturn(shell.process.stdout, text);
 }
 
 /** Exports functions to child shells, for `export -f`. Source: bash's variables.c, BASHFUNC_PREFIX. */
@@ -152,13 +151,13 @@ async function printFunctions(shell: Shell, names: readonly string[], hasBodies:
     if (!definition) return undefined;
     return hasBodies ? `${name} () \n${definition.text}\n` : `${namePrefix}${name}\n`;
   });
-  await process.stdout.write(texts.join(""));
-  return texts.every((text) => text) ? 0 : 1;
+  return writeAndReturn(process.stdout, texts.join(""), texts.every((text) => text) ? 0 : 1);
 }
 
 const printDeclarations = (shell: Shell, names: readonly string[]): Promise<number> =>
   forEachOperand(shell, names, async (name) => {
     const variable = shell.variables.find(name);
+    if (!variable && shell.get(name) !== undefined) throw unsimulatedError(`listing ${name}`);
     await printVariables(shell, "declare --", (candidate) => candidate === variable);
     return variable ? undefined : `${name}: not found`;
   });

@@ -131,6 +131,11 @@ function parseLiteral(text: string): bigint | undefined {
   return isHexOrDecimal ? toInt64(BigInt(text)) : undefined;
 }
 
+const stepOf = (operator: string): bigint => (operator === "++" ? 1n : -1n);
+function increment({ get, set }: ArithmeticVariable, operator: string): ArithmeticExpression {
+  return (context) => set(context, toInt64(get(context) + stepOf(operator)));
+}
+
 class ArithmeticParser {
   private position = 0;
   private token: string | undefined;
@@ -244,13 +249,7 @@ class ArithmeticParser {
     if (operator === undefined || !["-", "+", "!", "~", "++", "--"].includes(operator)) return this.parsePrimary();
     this.increaseDepth();
     this.advance();
-    if (operator === "++" || operator === "--") {
-      const variable = this.parseVariable();
-      const step = operator === "++" ? 1n : -1n;
-      this.depth--;
-      return (context) => variable.set(context, toInt64(variable.get(context) + step));
-    }
-    const value = this.parseUnary();
+    const value = operator.length === 2 ? increment(this.parseVariable(), operator) : this.parseUnary();
     this.depth--;
     if (operator === "-") return (context) => toInt64(-value(context));
     if (operator === "!") return (context) => fromBoolean(value(context) === 0n);
@@ -269,11 +268,8 @@ class ArithmeticParser {
     const nextOperator = this.token;
     if (nextOperator === "++" || nextOperator === "--") {
       this.advance();
-      return (context) => {
-        const value = variable.get(context);
-        variable.set(context, toInt64(value + (nextOperator === "++" ? 1n : -1n)));
-        return value;
-      };
+      const update = increment(variable, nextOperator);
+      return (context) => toInt64(update(context) - stepOf(nextOperator));
     }
     const isAssignment = nextOperator !== undefined && ASSIGNMENT_OPERATOR.test(nextOperator);
     return isAssignment ? this.parseAssignment(variable, nextOperator) : variable.get;

@@ -1,6 +1,7 @@
 import { countWork, isYieldDue } from "../../../api/machinery/work.js";
 import { OutOfMemory, tryCall } from "../../errors.js";
 import { hasGlobCharacters, matchesGlob, unescapeGlob } from "../../lib/glob/pattern.js";
+import { unsimulatedError } from "../errors.js";
 import type { Shell } from "../state/shell.js";
 import type { Steps } from "../steps.js";
 import { compileShellPattern, isExtglobPattern, toShellCharacters, withShellWorkLimit, yieldIfDue } from "./extglob.js";
@@ -55,6 +56,8 @@ function expandComponent(shell: Shell, folder: string, component: string, isLast
 function matchNames(shell: Shell, folder: string, component: string, isLast: boolean): string[] {
   const { shoptOptions, process } = shell;
   const { files } = process;
+  // A real shell also has the descriptors of the folder and of its script.
+  if (/^\/(?:dev|proc\/self)\/fd\/$/.test(folder)) throw unsimulatedError(`a glob in ${folder}`);
   const ignoresCase = shoptOptions.has("nocaseglob");
   const pattern = compileShellPattern(shell, ignoresCase ? component.toLowerCase() : component);
   const wantsHidden = component.startsWith(".") || component.startsWith("\\.");

@@ -150,7 +150,9 @@ function* sliceValue(shell: Shell, parameter: Parameter, value: ParameterValue):
   return all.slice(start, end);
 }
 
-const upper = (text: string): string => text.toUpperCase();
+/** The C library maps one character to one, so it leaves `ß` as it is. */
+const upper = (text: string): string =>
+  text.replace(/[a-z]+|[^\0-\x7f]/gu, (run) => (run.toUpperCase().length === run.length ? run.toUpperCase() : run));
 const lower = (text: string): string => text.toLowerCase();
 const toggleCase = (text: string): string => (text === upper(text) ? lower(text) : upper(text));
 const CASE_CHANGES: Readonly<Record<string, (text: string) => string>> = { "^": upper, ",": lower, "~": toggleCase };

@@ -27,21 +27,39 @@ export function separatorsOf(shell: Shell): string {
 /**
  * Returns the paths that match a glob. Without a match, the glob stays as it is, unless a shell option says otherwise.
  */
-function* expandGlobField(shell: Shell, text: string, hasExpandedBackslash: boolean): Steps<readonly string[]> {
-  const pattern = hasExpandedBackslash ? text.replaceAll("\\\\", "\\") : text;
+function* expandGlobField(shell: Shell, { parts }: ShellWord, text: string, fields: FieldSplitter): Steps<string[]> {
+  if (shell.isDash && text.includes("[:") && parts.some((part) => part.kind === "text" && part.text === ":"))
+    throw unsimulatedError("a quoted colon in a character class");
+  const pattern = fields.hasExpandedBackslash ? text.replaceAll("\\\\", "\\") : text;
   const paths = isGlob(shell, pattern) ? yield* expandGlob(shell, pattern) : [unescapeGlob(text)];
   if (paths.length > 0) return paths;
   if (shell.shoptOptions.has("failglob")) throw new ShellError(`no match: ${unescapeGlob(text)}`);
   return shell.shoptOptions.has("nullglob") ? [] : [unescapeGlob(text)];
 }
 
+/** The fast path for literal words, the command `[` and `"$x"`, which need neither splitting nor globbing. */
+function singleFieldOf(shell: Shell, { plain, parts }: ShellWord): string | undefined {
+  if (parts.length !== 1 || plain !== undefined) return parts.length > 0 ? plain : undefined;
+  const part = parts[0];
+  if (part.kind === "text") return part.text === "[" ? part.text : undefined;
+  const inner = part.kind === "quotes" && part.parts.length === 1 ? part.parts[0] : undefined;
+  return inner?.kind === "parameter" && !isYieldDue() ? plainValueOf(shell, inner) : undefined;
+}
+
 /** Fully expands words, including field splitting and globbing. */
 export function* expandWords(shell: Shell, words: readonly ShellWord[]): Steps<string[]> {
   const result: string[] = [];
   let length = 0;
+  const count = (text: string): string => {
+    length += text.length;
+    if (result.length > MAX_FIELDS || length > MAX_TEXT) throw new OutOfMemory();
+    return text;
+  };
   for (const word of words) {
-    if (word.plain !== undefined && word.parts.length > 0) {
-      result.push(word.plain);
+    const field = singleFieldOf(shell, word);
+    if (field !== undefined) {
+      if (word.plain === undefined) countWork(STEPS_PER_ITEM + 2 * field.length);
+      result.push(count(field));
       continue;
     }
     const fields = new FieldSplitter(separatorsOf(shell));
@@ -49,13 +67,8 @@ export function* expandWords(shell: Shell, words: readonly ShellWord[]): Steps<s
     fields.endField();
     for (const text of fields.fields) {
       if (isYieldDue(STEPS_PER_ITEM + text.length)) yield* yieldIfDue(shell);
-      length += text.length;
-      if (result.length > MAX_FIELDS || length > MAX_TEXT) throw new OutOfMemory();
-      if (!isGlob(shell, text)) {
-        result.push(unescapeGlob(text));
-        continue;
-      }
-      for (const path of yield* expandGlobField(shell, text, fields.hasExpandedBackslash)) result.push(path);
+      if (!isGlob(shell, count(text))) result.push(unescapeGlob(text));
+      else for (const path of yield* expandGlobField(shell, word, text, fields)) result.push(path);
     }
   }
   return result;

@@ -2,6 +2,7 @@
  * Tab completion for cobra-based programs such as kubectl, which provide their own suggestions. Source: cobra,
  * completions.go and bash_completionsV2.go
  */
+import type { CompletionHints } from "../state/completion-rule.js";
 
 export interface Suggestion {
   readonly text: string;
@@ -9,14 +10,8 @@ export interface Suggestion {
   readonly description?: string;
 }
 
-export interface Suggestions {
+export interface Suggestions extends CompletionHints {
   readonly all: readonly Suggestion[];
-  /** If true, no space is appended after the completion, because the word is unfinished (for example, `pod/`). */
-  readonly noSpace?: boolean;
-  /** Whether to suggest file names if no suggestion matches. */
-  readonly suggestsFiles?: boolean;
-  /** Whether to suggest only folder names if no suggestion matches. */
-  readonly suggestsFolders?: boolean;
   /** Completes only files with these extensions. */
   readonly extensions?: readonly string[];
 }

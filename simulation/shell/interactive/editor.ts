@@ -94,8 +94,6 @@ interface LineEditState {
   entryIndex: number;
   /** The name of the previous key. It is empty if that key was a TAB that changed the line. */
   lastKey: string;
-  /** Whether the current key was a TAB that changed the line. */
-  hasCompleted: boolean;
   /** The undo stack, for ^_. */
   readonly undoStack: string[];
   /**
@@ -165,7 +163,6 @@ export class Editor {
       entries,
       entryIndex: entries.length - 1,
       lastKey: "",
-      hasCompleted: false,
       undoStack: [],
       argument: { back: 0, length: 0 },
     };
@@ -212,8 +209,7 @@ export class Editor {
 
     if (undoText !== undefined && undoText !== line.text) state.undoStack.push(undoText);
     if (state.undoStack.length > MAX_UNDO_STEPS) state.undoStack.shift();
-    state.lastKey = state.hasCompleted ? "" : name;
-    state.hasCompleted = false;
+    state.lastKey = name === "tab" && undoText !== line.text ? "" : name;
     return "continue";
   }
 
@@ -266,9 +262,7 @@ export class Editor {
     return line.replace(isAgain ? -argument.length : 0, word);
   }
 
-  private async complete(state: LineEditState): Promise<string> {
-    const { line, keys, lastKey } = state;
-    const { text } = line;
+  private async complete({ line, keys, lastKey }: LineEditState): Promise<string> {
     const ui: CompletionUi = {
       columns: this.stream.terminal.columns,
       isRepeatedTab: lastKey === "tab",
@@ -282,9 +276,7 @@ export class Editor {
       },
       interruptible: (promise) => keys.waitUnlessInterrupted(promise),
     };
-    const output = (await this.options.complete?.(line, ui)) ?? "";
-    state.hasCompleted = line.text !== text;
-    return output;
+    return (await this.options.complete?.(line, ui)) ?? "";
   }
 
   /**

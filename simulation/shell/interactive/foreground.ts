@@ -18,8 +18,8 @@ export function createTerminalGate({
   isInteractive,
 }: Shell): { readonly gate: TerminalGate; readonly descriptors: ReadonlyMap<number, Descriptor> } | undefined {
   const { descriptors } = process;
-  const terminalDescriptor = [...descriptors.values()].find(({ terminal }) => terminal);
-  if (!isInteractive || !terminalDescriptor?.terminal) return undefined;
+  const terminalDescriptor = isInteractive ? descriptors.values().find(({ terminal }) => terminal) : undefined;
+  if (!terminalDescriptor?.terminal) return undefined;
   const { terminal } = terminalDescriptor;
   const gate = new TerminalGate({ ...terminalDescriptor, terminal });
   const gated = [...descriptors].map(([fd, descriptor]): [number, Descriptor] => [
@@ -56,8 +56,7 @@ export async function waitInForeground(
     gate.setState("stopped");
     const job =
       shell.jobs.list().find((candidate) => candidate.gate === gate) ?? shell.jobs.add(children, commandText, gate);
-    const currentJobMarker = "+";
-    await shell.printStderr(`\n${formatJobLine(shell, job, describeJobState(job), currentJobMarker)}`);
+    await shell.printStderr(`\n${formatJobLine(shell, job, describeJobState(job), "+")}`);
     return STOPPED_STATUS;
   } finally {
     for (const { pid } of children) terminal.groups.delete(pid);

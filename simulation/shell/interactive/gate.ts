@@ -21,7 +21,7 @@ export class TerminalGate {
   private readonly calls = new Set<GateCall>();
 
   constructor(inner: OpenedTerminal) {
-    const { source, sink, terminal } = inner;
+    const { source, sink, terminal, retain, release } = inner;
     const gatedSource: ByteSource | undefined = source && {
       read: (done) =>
         this.whenAllowed("read", (onFinished) =>
@@ -41,13 +41,7 @@ export class TerminalGate {
           }),
         ),
     };
-    this.descriptor = {
-      ...(gatedSource ? { source: gatedSource } : {}),
-      ...(gatedSink ? { sink: gatedSink } : {}),
-      terminal,
-      retain: () => inner.retain(),
-      release: () => inner.release(),
-    };
+    this.descriptor = { source: gatedSource, sink: gatedSink, terminal, retain, release };
   }
 
   get isStopped(): boolean {

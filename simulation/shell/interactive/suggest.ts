@@ -103,7 +103,7 @@ async function suggestFromRule(
   const [command] = typed;
   const rule = shell.completions.get(command) ?? shell.completions.get(command.slice(command.lastIndexOf("/") + 1));
   if (!rule) return undefined;
-  const { cobraProgram, program, words, suggestsFiles, suggestsFolders, noSpace } = rule;
+  const { cobraProgram, program, words = [], text: _, ...hints } = rule;
   if (cobraProgram !== undefined)
     return parseCompletions(await runCompleter(shell, [cobraProgram, "__complete", ...typed.slice(1)], ui));
 
@@ -115,12 +115,7 @@ async function suggestFromRule(
     const args = [...program.split(/\s+/), command, currentWord, previousWord];
     output = await runCompleter(shell, args, ui, completionEnv);
   }
-  return {
-    all: toSuggestions([...(words ?? []), ...output.split("\n").filter((text) => text !== "")]),
-    suggestsFiles,
-    suggestsFolders,
-    noSpace,
-  };
+  return { ...hints, all: toSuggestions([...words, ...output.split("\n").filter((text) => text !== "")]) };
 }
 
 /** Returns the completion candidates that start with `prefix`. */

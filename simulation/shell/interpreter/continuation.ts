@@ -23,7 +23,10 @@ function describeState(shell: Shell, references: ReferenceSaver) {
   return {
     fields: { name, hasScriptName, pid, line, positional, substitutionStatus, pipeStatus, directoryStack },
     exitTrap: shell.exitTrap,
-    getoptsPosition: { ...shell.getoptsPosition },
+    getoptsPosition: shell.getoptsPosition,
+    // A snapshot of 2.0.0 lacks these two.
+    getoptsOfCallers: [...shell.getoptsOfCallers] as Shell["getoptsOfCallers"] | undefined,
+    limits: new Map(Object.entries(process.limits)) as ReadonlyMap<string, string> | undefined,
     substitutionFds: [...shell.substitutionFds],
     ageMs: process.dateNow() - shell.startedAt,
     folder: process.files.folder,
@@ -59,10 +62,16 @@ export function restoreScript(
   Object.assign(shell, fields satisfies Pick<Shell, keyof typeof fields>);
   Object.assign(process.files, { folder: state.folder, umask: state.umask } satisfies Partial<ProcessFiles>);
   shell.exitTrap = state.exitTrap;
-  shell.getoptsPosition = { ...state.getoptsPosition };
+  shell.getoptsPosition = state.getoptsPosition;
+  shell.getoptsOfCallers = [...(state.getoptsOfCallers ?? [])];
+  process.limits = Object.fromEntries(state.limits ?? []);
   shell.substitutionFds = [...state.substitutionFds];
   shell.startedAt = process.dateNow() - state.ageMs;
   shell.variables.restore(state.variables);
+  // In a snapshot of 2.0.0, an assignment to OPTIND has not yet moved the position.
+  const optind = shell.variables.find("OPTIND")?.value;
+  if (!state.getoptsOfCallers && Number(optind) !== state.getoptsPosition.index)
+    shell.variables.onOptindChange?.(optind);
   for (const [name, definition] of state.functions) shell.functions.set(name, definition);
   for (const [name, text] of state.aliases) shell.aliases.set(name, text);
   for (const option of state.options) shell.options.add(option);

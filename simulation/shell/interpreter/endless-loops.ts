@@ -3,6 +3,7 @@
  * the memory in a later round. A loop with anything that is not listed here may.
  */
 
+import { pipelinesOf } from "../state/causes.js";
 import type { Shell } from "../state/shell.js";
 import { joinLiteralParts } from "../syntax/scanner.js";
 import type { Assignment, CommandList, Redirection, ShellCommand, ShellWord, WordPart } from "../syntax/tree.js";
@@ -34,10 +35,8 @@ class BodyChecker {
   readonly names = new Set<string>();
 
   allowsList(list: CommandList): boolean {
-    return list.every(({ first, rest, isBackground }) => {
-      const commands = [first, ...rest.map(({ pipeline }) => pipeline)].flatMap((pipeline) => pipeline.commands);
-      return !isBackground && commands.every((command) => this.allowsCommand(command));
-    });
+    const commands = pipelinesOf(list).flatMap((pipeline) => pipeline.commands);
+    return !list.some(({ isBackground }) => isBackground) && commands.every((command) => this.allowsCommand(command));
   }
 
   allowsArithmetic(expression: ShellWord): boolean {
@@ -116,8 +115,7 @@ const commandsByLoop = new WeakMap<Loop, readonly string[] | undefined>();
 
 export function isEndlessLoop({ functions, options, traps }: Shell, loop: Loop): boolean {
   if (!hasConstantCondition(loop)) return false;
-  if (!commandsByLoop.has(loop)) commandsByLoop.set(loop, findCommands(loop));
-  const names = commandsByLoop.get(loop);
+  const names = commandsByLoop.getOrInsertComputed(loop, findCommands);
   if (!names || traps.get("DEBUG") || [...names, "true", "false", ":"].some((name) => functions.has(name)))
     return false;
   const reactsToFailure = options.has("errexit") || traps.get("ERR") !== undefined;

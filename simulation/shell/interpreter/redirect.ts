@@ -1,7 +1,7 @@
 import { SystemError } from "../../errors.js";
 import type { Opening } from "../../files/files.js";
 import { open } from "../../kernel/open.js";
-import { type Descriptor, refCounted } from "../../kernel/streams/descriptor.js";
+import { type Descriptor, noop, readableDescriptor, refCounted } from "../../kernel/streams/descriptor.js";
 import { pipe } from "../../kernel/streams/pipe.js";
 import { Allocation } from "../../lib/process/memory.js";
 import { encode } from "../../lib/text/encoding.js";
@@ -67,7 +67,12 @@ function openTarget(shell: Shell, path: string, operator: string): Descriptor {
     return open(process, path, flags);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    throw openError(error, path, flags);
+    if (error.code !== "EISDIR" || flags.write) throw openError(error, path, flags);
+    // A folder can be opened, but not read.
+    const read = (): never => {
+      throw error;
+    };
+    return readableDescriptor({ read, unread: noop });
   }
 }
 
@@ -167,14 +172,15 @@ export function* redirect(shell: Shell, redirections: readonly Redirection[], is
     }
   };
 
-  try {
-    for (const redirection of redirections) {
+  for (const redirection of redirections) {
+    try {
       const replaced = yield* once(journal, applyRedirection(shell, redirection, isTemporary));
       saved.push(...replaced.descriptors);
+    } catch (error) {
+      if (error instanceof ShellError && redirection.operator === "<<") error.isInHereDoc = true;
+      undo();
+      throw error;
     }
-  } catch (error) {
-    undo();
-    throw error;
   }
   return undo;
 }

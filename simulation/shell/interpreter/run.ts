@@ -39,6 +39,7 @@ import { evaluateTest } from "./tests.js";
 import { printTrace } from "./trace.js";
 
 type ShellCommandOfKind<Kind extends ShellCommand["kind"]> = ShellCommand & { readonly kind: Kind };
+type CompoundCommand = Exclude<ShellCommand, { kind: "simple" }>;
 
 /** With `-n`, commands are parsed but not run. An interactive shell ignores that. Source: POSIX, set. */
 const onlyChecksSyntax = ({ options, isInteractive }: Shell): boolean => options.has("noexec") && !isInteractive;
@@ -46,8 +47,8 @@ const onlyChecksSyntax = ({ options, isInteractive }: Shell): boolean => options
 /** Runs a command list. If `isLast` is set, nothing follows in this process, so the shell can exec the last command. */
 export function* runList(shell: Shell, list: CommandList, isLast = false): Steps<number> {
   if (list.length === 0) shell.status = 0;
-  for (const [i, chain] of list.entries()) {
-    if (onlyChecksSyntax(shell)) break;
+  for (let i = 0; i < list.length && !onlyChecksSyntax(shell); i++) {
+    const chain = list[i];
     shell.currentCommandText = chain.text;
     shell.process.trace?.onCommandStart(chain.text);
     if (chain.isBackground) yield* startJob(shell, chain);
@@ -147,15 +148,8 @@ function startPipeline(
     const descriptors = new Map(baseDescriptors);
     if (input) descriptors.set(0, input);
     if (outputPipe) descriptors.set(1, outputPipe.writer);
-    const { conditionDepth } = shell;
-    const prepareCommand = (subshell: Shell): void => {
-      prepare?.(subshell);
-      subshell.conditionDepth = conditionDepth;
-    };
     const isGroupLeader = prepare !== undefined && shell.isInteractive;
-    children.push(
-      forkSubshell(shell, { kind: "command", command }, { descriptors, isGroupLeader, prepare: prepareCommand }),
-    );
+    children.push(forkSubshell(shell, { kind: "command", command }, { descriptors, isGroupLeader, prepare }));
     input = outputPipe?.reader;
   }
   return children;
@@ -229,7 +223,8 @@ function* runPipeline(shell: Shell, pipeline: Pipeline, isLast: boolean): Steps<
   shell.status = endedWith ?? journal.remember(shell.status);
   if (endedWith !== undefined) return;
 
-  const status = yield* once(journal, runCommands(shell, pipeline, isLast));
+  const { position: next } = journal;
+  const status = journal.begin<number>() ?? journal.finish(next, yield* runCommands(shell, pipeline, isLast));
   shell.status = status;
   if (journal.remember(traps.isPending)) yield* runTraps(shell);
   traps.throwIfInterrupted();
@@ -335,10 +330,14 @@ function crash({ process, traps }: Shell): never {
   throw new ShellExit(128 + SIGNALS.SEGV);
 }
 
-export function* runCommand(shell: Shell, command: ShellCommand, isLast: boolean): Steps<number> {
+export function runCommand(shell: Shell, command: ShellCommand, isLast: boolean): Steps<number> {
   shell.causes.beginCommand();
-  if (command.kind === "simple") return yield* runSimple(shell, command, isLast);
-  if (command.redirections.length === 0) return yield* runCompound(shell, command, isLast);
+  if (ERREXIT_KINDS.has(command.kind)) shell.lastLeafLine = command.line;
+  if (command.kind === "simple") return runSimple(shell, command, isLast);
+  return command.redirections.length === 0 ? runCompound(shell, command, isLast) : runRedirected(shell, command);
+}
+
+function* runRedirected(shell: Shell, command: CompoundCommand): Steps<number> {
   let undo: () => void;
   try {
     undo = yield* redirect(shell, command.redirections);
@@ -346,6 +345,7 @@ export function* runCommand(shell: Shell, command: ShellCommand, isLast: boolean
     shell.status = yield* reportFailure(shell, error);
     // No inner command has run that could trigger `set -e`. Ash leaves it at that.
     const isError = shell.conditionDepth === 0 && !ERREXIT_KINDS.has(command.kind) && shell.dialect !== "ash";
+    shell.line = shell.lastLeafLine ?? shell.line;
     if (isError) yield* onError(shell, shell.status);
     return shell.status;
   }
@@ -357,11 +357,7 @@ export function* runCommand(shell: Shell, command: ShellCommand, isLast: boolean
 }
 
 /** Runs a compound command. `if` is handled inline, to save a stack frame for each level of a recursive script. */
-function* runCompound(
-  shell: Shell,
-  command: Exclude<ShellCommand, { kind: "simple" }>,
-  isLast: boolean,
-): Steps<number> {
+function* runCompound(shell: Shell, command: CompoundCommand, isLast: boolean): Steps<number> {
   switch (command.kind) {
     case "group":
       return yield* runList(shell, command.body, isLast);
@@ -415,11 +411,7 @@ function statusOfTest({ causes }: Shell, isTrue: boolean | undefined): number {
 }
 
 function* runSubshell(shell: Shell, body: CommandList): Steps<number> {
-  const { conditionDepth } = shell;
-  const prepare = (subshell: Shell): void => {
-    subshell.conditionDepth = conditionDepth;
-  };
-  const child = shell.startOnce(() => forkSubshell(shell, { kind: "list", list: body }, { prepare }));
+  const child = shell.startOnce(() => forkSubshell(shell, { kind: "list", list: body }));
   const status = yield* wait(waitForChild(shell.process, child));
   yield* reportFatalSignal(shell, child);
   return status;

@@ -23,7 +23,7 @@ import { arithmeticContext, expandToString, expandWords, resolveSubscript } from
 import { createTerminalGate, waitInForeground } from "../interactive/foreground.js";
 import type { TerminalGate } from "../interactive/gate.js";
 import { type ExpandedCommand, once, Resources } from "../state/journal.js";
-import type { Shell, ShellBuiltin } from "../state/shell.js";
+import { GETOPTS_START, type Shell, type ShellBuiltin } from "../state/shell.js";
 import { elementsOf } from "../state/variables.js";
 import { type Steps, wait } from "../steps.js";
 import { forDialect } from "../syntax/dialect.js";
@@ -42,7 +42,8 @@ type SimpleCommand = ShellCommand & { readonly kind: "simple" };
 function* expandCommand(shell: Shell, parsed: SimpleCommand): Steps<ExpandedCommand> {
   shell.line = parsed.line;
   shell.substitutionStatus = 0;
-  const args = yield* expandArguments(shell, parsed.words);
+  const expand = parsed.words.some((word) => word.assignment) ? expandDeclaration : expandWords;
+  const args = parsed.words.length > 0 ? yield* expand(shell, parsed.words) : [];
   if (args.length === 0) return { args, command: parsed };
 
   const [name] = args;
@@ -57,8 +58,10 @@ function* expandCommand(shell: Shell, parsed: SimpleCommand): Steps<ExpandedComm
 /** `isLast` means that the shell exits after this command, so a program may replace the shell. */
 export function* runSimple(shell: Shell, parsed: SimpleCommand, isLast: boolean): Steps<number> {
   const { journal } = shell;
-  const { args, command, shellFunction } = yield* once(journal, expandCommand(shell, parsed));
-  shell.lastArgument = args[args.length - 1] ?? "";
+  const { position } = journal;
+  const { args, command, shellFunction } =
+    journal.begin<ExpandedCommand>() ?? journal.finish(position, yield* expandCommand(shell, parsed));
+  shell.lastArgument = args.at(-1) ?? "";
   if (args.length === 0) return yield* runAssignments(shell, command);
 
   const [name] = args;
@@ -163,8 +166,7 @@ function closeSubstitutions(shell: Shell): void {
 }
 
 /** Expands a command's words. Assignment arguments, as in `export a=$b`, are not split into fields. */
-function* expandArguments(shell: Shell, words: readonly ShellWord[]): Steps<string[]> {
-  if (!words.some((word) => word.assignment)) return yield* expandWords(shell, words);
+function* expandDeclaration(shell: Shell, words: readonly ShellWord[]): Steps<string[]> {
   const args: string[] = [];
   for (const word of words) {
     const { assignment } = word;
@@ -187,7 +189,7 @@ export function combineValue(shell: Shell, name: string, text: string, isAppend:
 }
 
 function* expandAssignedValue(shell: Shell, { name, value, isAppend }: Assignment, key?: string): Steps<string> {
-  return combineValue(shell, name, yield* expandToString(shell, value, true), isAppend, key);
+  return combineValue(shell, name, value.plain ?? (yield* expandToString(shell, value, true)), isAppend, key);
 }
 
 /**
@@ -316,9 +318,10 @@ function* assignAll(shell: Shell, assignments: readonly Assignment[]): Steps<num
 /** Reports an error that ends only the command. In dash and ash, any but that of a redirection ends the script. */
 export function* reportFailure(shell: Shell, error: unknown, name = ""): Steps<number> {
   if (shell.isDash && FATAL_BUILTINS.has(name)) throw error;
-  if (!(error instanceof (shell.isBash ? ShellError : RedirectionError)) || isNotSimulatedError(error.message))
-    throw error;
-  return yield* wait(shell.reportError(error));
+  if (!(error instanceof ShellError) || isNotSimulatedError(error.message)) throw error;
+  if (!shell.isBash && !(error instanceof RedirectionError) && !error.isInHereDoc) throw error;
+  const status = yield* wait(shell.reportError(error));
+  return shell.dialect === "ash" ? 1 : status;
 }
 
 /** The sourced files that have defined functions, by their bodies. A restored snapshot does not know them. */
@@ -338,6 +341,8 @@ function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readon
   if (!isReplaying) {
     shell.positional = args;
     shell.variables.pushScope();
+    shell.getoptsOfCallers.push(shell.getoptsPosition);
+    if (!shell.isBash) shell.getoptsPosition = GETOPTS_START;
   }
   try {
     const status = yield* shell.withNestingLimit(() => runCommand(shell, body, false));
@@ -347,7 +352,12 @@ function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readon
     shell.pendingJump = undefined;
     return shell.status;
   } finally {
+    // In dash and ash, the position of `getopts` belongs to the arguments, and in bash to OPTIND.
+    const outerPosition = shell.getoptsOfCallers.pop() ?? shell.getoptsPosition;
+    const hasOwnPosition = shell.isBash && shell.variables.isLocal("OPTIND");
+    if (!shell.isBash) shell.getoptsPosition = outerPosition;
     shell.variables.popScope();
+    if (hasOwnPosition) shell.getoptsPosition = outerPosition;
     if (heldBytes > 0) shell.process.allocate(-heldBytes);
     shell.traps.returnTo(--shell.functionDepth);
     shell.loopDepth = loopDepth;
@@ -368,6 +378,12 @@ function isFatalBuiltinError(shell: Shell, name: string, error: ShellError | She
   return isFatal || (!shell.isBash && FATAL_BUILTINS.has(name));
 }
 
+function printSystemError(shell: Shell, name: string, error: SystemError): Promise<void> {
+  const message = `write error: ${error.message}`;
+  if (error instanceof WriteError) return shell.printAppletError([`${name}: I/O error`, message, message]);
+  return shell.printError(error.code === "EPIPE" || error.code === "EBADF" ? message : error.message);
+}
+
 function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string[]): Steps<number> {
   const outerCommand = shell.currentBuiltin;
   shell.currentBuiltin = args[0];
@@ -384,13 +400,7 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
       return yield* wait(shell.reportError(error));
     }
     if (!(error instanceof SystemError)) throw error;
-    if (error instanceof WriteError) {
-      const message = `write error: ${error.message}`;
-      yield* wait(shell.printAppletError([`${args[0]}: I/O error`, message, message]));
-      return 1;
-    }
-    const isWriteError = error.code === "EPIPE" || error.code === "EBADF";
-    yield* wait(shell.printError(isWriteError ? `write error: ${error.message}` : error.message));
+    yield* wait(printSystemError(shell, args[0], error));
     return 1;
   } finally {
     checkpoint?.endBuiltin();
@@ -428,7 +438,7 @@ function* runExec(shell: Shell, command: SimpleCommand, args: readonly string[])
 
 function* buildEnvironment(shell: Shell, { assignments }: SimpleCommand): Steps<ReadonlyMap<string, string>> {
   if (assignments.length === 0) return shell.variables.environment();
-  const entries = yield* expandAssignments(shell, assignments);
+  const entries = yield* once(shell.journal, expandAssignments(shell, assignments));
   return new Map([...shell.variables.environment(), ...entries]);
 }
 
@@ -478,19 +488,19 @@ function* runProgram(shell: Shell, command: SimpleCommand, args: readonly string
 function* expandAssignments(shell: Shell, assignments: readonly Assignment[]): Steps<[string, string][]> {
   const { variables, journal } = shell;
   const entries: [string, string][] = [];
-  const { position } = journal;
-  const expanded = journal.begin<[string, string][]>();
-  if (expanded) return expanded;
   if (journal.isFirstTime()) variables.pushScope();
   try {
     for (const assignment of assignments) {
       const value = yield* once(journal, expandAssignedValue(shell, assignment));
+      if (shell.isBash && isReadOnly(shell, assignment)) {
+        yield* wait(shell.printError(`${assignment.name}: readonly variable`));
+        continue;
+      }
       entries.push([assignment.name, value]);
-      if (isReadOnly(shell, assignment)) continue;
       variables.makeLocal(assignment.name);
       variables.set(assignment.name, value);
     }
-    return journal.finish(position, entries);
+    return entries;
   } finally {
     variables.popScope();
   }
@@ -498,7 +508,7 @@ function* expandAssignments(shell: Shell, assignments: readonly Assignment[]): S
 
 /** Prints a command for `set -x`. Returns it with its assignments expanded, so that substitutions run only once. */
 function* traceCommand(shell: Shell, command: SimpleCommand, args: readonly string[]): Steps<SimpleCommand> {
-  const entries = yield* expandAssignments(shell, command.assignments);
+  const entries = yield* once(shell.journal, expandAssignments(shell, command.assignments));
   const texts = entries.map(([name, value]) => `${name}=${quoteForTrace(value, shell.dialect)}`);
   const words = args.map((word) => quoteForTrace(word, shell.dialect));
   if (shell.isBash) {

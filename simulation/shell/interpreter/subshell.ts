@@ -100,7 +100,7 @@ export function forkSubshell(
       return runMain(subshell, () => runSubshellBody(subshell, body));
     },
     env: shell.process.env,
-    ...(descriptors ? { descriptors } : {}),
+    descriptors,
     ...(isGroupLeader ? { leads: isGroupLeader } : {}),
   });
 }
@@ -134,7 +134,7 @@ export async function substituteCommand(shell: Shell, list: CommandList): Promis
 
 function startSubstitution(shell: Shell, list: CommandList): Resources {
   const { reader, writer } = pipe();
-  const { conditionDepth, loopDepth } = shell;
+  const { loopDepth } = shell;
   const child = forkSubshell(
     shell,
     { kind: "list", list: rewriteFileRead(shell, list) },
@@ -142,7 +142,7 @@ function startSubstitution(shell: Shell, list: CommandList): Resources {
       descriptors: new Map([...shell.process.descriptors, [1, writer]]),
       prepare(subshell) {
         const { isDash, isBash, shoptOptions, options } = subshell;
-        if (isBash) subshell.conditionDepth = conditionDepth;
+        if (!isBash) subshell.conditionDepth = 0;
         subshell.loopDepth = loopDepth;
         if (!isDash && !shoptOptions.has("inherit_errexit") && !shoptOptions.has("posix")) options.delete("errexit");
       },

@@ -63,11 +63,8 @@ function* evaluateComparison(shell: Shell, operator: string, left: ShellWord, ri
   return lookUpOperator(COMPARISONS, operator)(shell.process, text, yield* expandToString(shell, right), true);
 }
 
-const compileRegex = memoizeRecent(
-  (source) => new Regex(fromBytes(encode(source)), { extended: true, ignoreCase: false }),
-);
-const compileCaselessRegex = memoizeRecent(
-  (source) => new Regex(fromBytes(encode(source)), { extended: true, ignoreCase: true }),
+const [compileRegex, compileCaselessRegex] = [false, true].map((ignoreCase) =>
+  memoizeRecent((source) => new Regex(fromBytes(encode(source)), { extended: true, ignoreCase })),
 );
 
 /** Implements `=~`. Quoted parts of the pattern match literally. The captured groups are stored in BASH_REMATCH. */

@@ -20,5 +20,5 @@ export function quoteForTrace(text: string, dialect: Dialect): string {
 
 /** Prints a trace line, prefixed with PS4. */
 export async function printTrace(shell: Shell, line: string): Promise<void> {
-  await shell.printStderr(`${shell.get("PS4") ?? "+ "}${line}\n`);
+  await shell.printStderr(`${shell.get("PS4")}${line}\n`);
 }

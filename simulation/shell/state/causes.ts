@@ -17,7 +17,7 @@ function leavesLoop(command: ShellCommand): boolean {
 }
 
 const hasWayOut = ({ commands }: Pipeline): boolean => commands.some(leavesLoop);
-const pipelinesOf = (list: CommandList): Pipeline[] =>
+export const pipelinesOf = (list: CommandList): Pipeline[] =>
   list.flatMap(({ first, rest }) => [first, ...rest.map(({ pipeline }) => pipeline)]);
 
 /** A part of a script that runs only on a condition. */

@@ -32,6 +32,10 @@ interface ControlTransfer {
   readonly status?: number;
 }
 
+/** The index that `getopts` is at, as OPTIND shows it, and the offset within the word, or 0 to start again. */
+type GetoptsPosition = { readonly index: number; readonly offset: number };
+export const GETOPTS_START: GetoptsPosition = { index: 1, offset: 0 };
+
 /** The maximum nesting depth of functions, sourced files and `eval`. */
 const MAX_DEPTH = 1000;
 const STACK_UNWIND_INTERVAL = 16;
@@ -72,6 +76,8 @@ export class Shell {
   /** `$_`. A copy needs no saved value, because the command in progress sets it again. */
   lastArgument = "";
   line = 0;
+  /** The line of the last simple command, subshell or test. Bash's ERR trap has it after a failed redirection. */
+  lastLeafLine: number | undefined;
   pendingJump: ControlTransfer | undefined;
   loopDepth = 0;
   functionDepth = 0;
@@ -79,14 +85,13 @@ export class Shell {
   callStack: readonly string[] = [];
   /** Where the entries of `callStack` come from. A replay rebuilds them. */
   callers: readonly CallSite[] = [];
-  /** The values that `ulimit` has set, by options such as `Sn`. Nothing enforces them. */
-  limits: Readonly<Record<string, string>> = {};
   /** Descriptors of process substitutions, closed after the current command. */
   substitutionFds: number[] = [];
   /** The exit codes of the last pipeline. */
   pipeStatus: readonly number[] = [];
-  /** The position of `getopts`: the value that it last gave OPTIND, and the offset within the word, or 0 to start again. */
-  getoptsPosition = { index: 1, offset: 1 };
+  getoptsPosition = GETOPTS_START;
+  /** The positions that `getopts` had before each running function. */
+  getoptsOfCallers: GetoptsPosition[] = [];
   /** Greater than 0 while a condition runs, which suspends `set -e`. */
   conditionDepth = 0;
   /** The name of the running builtin, which prefixes error messages. */
@@ -113,6 +118,7 @@ export class Shell {
     this.causes = new ShellCauses(this, parent?.causes);
     this.variables.findCause = () => this.causes.ofOperand;
     this.variables.interceptAssignment = (name, text) => this.interceptAssignment(name, text);
+    this.variables.onOptindChange = (text = "1") => (this.getoptsPosition = { index: Number(text), offset: 1 });
     this.functions = new Map(parent?.functions);
     this.aliases = new Map(parent?.aliases);
     this.options = new Set(parent?.options);
@@ -132,7 +138,7 @@ export class Shell {
     this.isSourcing = parent.isSourcing;
     this.callStack = parent.callStack;
     this.callers = parent.callers;
-    this.limits = parent.limits;
+    this.getoptsPosition = parent.getoptsPosition;
     this.pipeStatus = parent.pipeStatus;
     // In dash and ash, `break` ends a subshell that is inside a loop.
     if (!this.isBash) this.loopDepth = parent.loopDepth;
@@ -142,6 +148,7 @@ export class Shell {
     this.line = parent.line;
     this.lastArgument = parent.lastArgument;
     this.depth = parent.depth;
+    this.conditionDepth = parent.conditionDepth;
     this.functionDepth = parent.functionDepth;
     this.startedAt = parent.startedAt;
     this.directoryStack = parent.directoryStack;

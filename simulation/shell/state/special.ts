@@ -43,7 +43,9 @@ const COMMON: SpecialParameters = {
   "-": ({ options, isInInteractiveSession }) =>
     [..."aefuvx"].filter((letter) => options.has(OPTIONS_BY_LETTER[letter])).join("") +
     (isInInteractiveSession ? "i" : ""),
+  // A shell from a snapshot of 2.0.0 has no variables PPID, UID and EUID.
   PPID: ({ process }) => process.parent,
+  PS4: () => "+ ",
 };
 const ASH_PARAMETERS: SpecialParameters = {
   ...COMMON,

@@ -78,6 +78,7 @@ export class ShellVariables {
   findCause = (): Cause | undefined => undefined;
   /** Sees the assignments to variables that do not exist, and returns true to keep it that way. */
   interceptAssignment = (_name: string, _text: string): boolean => false;
+  onOptindChange: ((text?: string) => void) | undefined;
   private readonly memory = new VariableMemory({ allocate: (bytes) => this.onMemoryChange(bytes) }, () =>
     this.measureMemory(),
   );
@@ -167,6 +168,7 @@ export class ShellVariables {
     const growth = value.length - (variable.value?.length ?? 0);
     variable.value = value;
     variable.cause = this.findCause();
+    if (name === "OPTIND") this.onOptindChange?.(value);
     this.memory.recordWrite(ENTRY_OVERHEAD + Math.max(0, growth));
   }
 
@@ -194,6 +196,7 @@ export class ShellVariables {
     this.getWritable(name);
     const target = this.resolveReference(name);
     this.byName.delete(target);
+    if (name === "OPTIND") this.onOptindChange?.();
     const holders = uncovers ? this.scopes.filter((candidate) => candidate.has(target)) : [];
     const scope = holders.at(-1);
     if (!scope || (scope === this.scopes.at(-1) && !scope.has(TEMPORARY))) return;
@@ -227,12 +230,17 @@ export class ShellVariables {
     this.scopes.push(isTemporary ? new Map([[TEMPORARY, undefined]]) : new Map());
   }
 
+  isLocal(name: string): boolean {
+    return this.scopes.at(-1)?.has(name) === true;
+  }
+
   popScope(): void {
     for (const [name, shadowed] of this.scopes.pop() ?? []) {
+      if (shadowed?.isExported || this.byName.get(name)?.isExported) this.cachedEnvironment = undefined;
       if (shadowed) this.byName.set(name, shadowed);
       else this.byName.delete(name);
+      if (name === "OPTIND") this.onOptindChange?.(shadowed?.value);
     }
-    this.cachedEnvironment = undefined;
   }
 
   /** Makes a variable local until the function returns. It keeps the value of an assignment before the call. */
@@ -246,6 +254,7 @@ export class ShellVariables {
     this.byName.delete(name);
     if (shadowed?.isExported) this.export(name);
     if ((keepsValue || isInherited) && shadowed?.value !== undefined) this.set(name, shadowed.value);
+    if (name === "OPTIND") this.onOptindChange?.();
   }
 
   private measureMemory(): number {

@@ -20,10 +20,6 @@ const MAX_CODE_POINT = 0x10ffff;
 
 // Each of the following decoders returns undefined if the shell does not recognize the escape.
 
-function decodeHex(digits: string, dialect: Dialect): string | undefined {
-  return dialect === "dash" ? undefined : byteText(Number.parseInt(digits, 16));
-}
-
 function decodeUnicode(digits: string, dialect: Dialect): string | undefined {
   const code = Number.parseInt(digits, 16);
   return dialect === "bash" && code <= MAX_CODE_POINT ? String.fromCodePoint(code) : undefined;
@@ -65,7 +61,7 @@ export function expandEscapes(
     const [hex, unicode16, unicode32, octal, char] = groups;
     const unicode = unicode16 ?? unicode32;
     if (isStopped) return "";
-    if (hex) return decodeHex(hex, dialect) ?? match;
+    if (hex) return dialect === "dash" ? match : byteText(Number.parseInt(hex, 16));
     if (unicode) return decodeUnicode(unicode, dialect) ?? match;
     if (octal) return decodeOctal(octal, context, dialect) ?? match;
     if (char) return decodeCharacter(char, context, dialect) ?? match;

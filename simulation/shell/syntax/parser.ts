@@ -53,12 +53,11 @@ export class ShellParser extends ShellLexer {
   }
 
   private parseLine(): CommandList | undefined {
-    while (this.isSign("newline")) this.advanceToken();
+    this.skipNewlines();
     if (this.isSign("end")) return undefined;
     const list = this.parseList("line");
-    if (!this.isSign("newline") && !this.isSign("end")) throw this.unexpectedTokenError();
     // Do not look ahead, because the current line must run before the next is read.
-    this.advanceToken();
+    if (!this.acceptSign("newline") && !this.acceptSign("end")) throw this.unexpectedTokenError();
     return list;
   }
 
@@ -154,11 +153,9 @@ export class ShellParser extends ShellLexer {
     while (this.isSign("|") || this.isSign("|&")) {
       // `a |& b` is short for `a 2>&1 | b`.
       if (this.isSign("|&")) {
-        const last = commands[commands.length - 1];
-        commands[commands.length - 1] = {
-          ...last,
-          redirections: [...last.redirections, { operator: ">&", fd: 2, target: literalWord("1") }],
-        };
+        const last = commands.pop() as ShellCommand;
+        const merge = { operator: ">&", fd: 2, target: literalWord("1") };
+        commands.push({ ...last, redirections: [...last.redirections, merge] });
       }
       this.advanceToken();
       this.skipNewlines();
@@ -231,16 +228,12 @@ export class ShellParser extends ShellLexer {
     const name = this.literalText();
     if (name === undefined) throw this.syntaxError("Bad function name");
     this.advanceToken();
-    if (this.isSign("(")) {
-      this.advanceToken();
-      this.expectClosingParenthesis();
-    }
+    if (this.acceptSign("(")) this.expectClosingParenthesis();
     return name;
   }
 
   private expectClosingParenthesis(): void {
-    if (!this.isSign(")")) throw this.unexpectedTokenError(")");
-    this.advanceToken();
+    if (!this.acceptSign(")")) throw this.unexpectedTokenError(")");
   }
 
   private expectWord(): ShellWord {
@@ -302,7 +295,7 @@ export class ShellParser extends ShellLexer {
   }
 
   private parseLoopBody(): CommandList {
-    if (this.isSign(";")) this.advanceToken();
+    this.acceptSign(";");
     this.skipNewlines();
     if (this.accept("{")) return this.parseListUntil("}");
     this.expect("do");
@@ -326,18 +319,14 @@ export class ShellParser extends ShellLexer {
 
   /** Parses `pattern | pattern) commands ;;`. The last branch may omit the `;;`. */
   private parseCaseBranch(): CaseBranch {
-    if (this.isSign("(")) this.advanceToken();
+    this.acceptSign("(");
     const patterns = [this.expectWord()];
-    while (this.isSign("|")) {
-      this.advanceToken();
-      patterns.push(this.expectWord());
-    }
+    while (this.acceptSign("|")) patterns.push(this.expectWord());
     this.expectClosingParenthesis();
 
     const body = this.parseList();
-    const end = [";;", ";&", ";;&"].find((sign) => this.isSign(sign));
-    if (end !== undefined) this.advanceToken();
-    else if (this.peekReservedWord() !== "esac") throw this.unexpectedTokenError(";;");
+    const end = [";;", ";&", ";;&"].find((sign) => this.acceptSign(sign));
+    if (end === undefined && this.peekReservedWord() !== "esac") throw this.unexpectedTokenError(";;");
     return { patterns, body, terminator: end ?? ";;" };
   }
 

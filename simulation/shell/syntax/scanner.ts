@@ -32,6 +32,7 @@ interface QuoteContext {
 }
 
 const UNQUOTED: QuoteContext = { closingDelimiter: undefined, isQuoted: false };
+const QUOTED: QuoteContext = { closingDelimiter: undefined, isQuoted: true };
 
 /** Inside an extglob group or a regex, some delimiters are ordinary characters of the word. */
 function isLiteralDelimiter(char: string, openParentheses: number, isRegex: boolean): boolean {
@@ -200,22 +201,13 @@ export abstract class ShellScanner {
       return [];
     }
     if (char === "'") return [{ kind: "text", text: this.readSingleQuoted(this.position + 1), isQuoted: true }];
-    if (char === '"') {
-      this.position++;
-      return [
-        {
-          kind: "quotes",
-          parts: this.withNestingLimit(() => this.readWordParts({ closingDelimiter: '"', isQuoted: true })),
-        },
-      ];
+    // Bash's `$"…"` is read as an ordinary double-quoted string.
+    if (this.skip('"') || (this.isBash && this.skip('$"'))) {
+      const parts = this.withNestingLimit(() => this.readWordParts({ closingDelimiter: '"', isQuoted: true }));
+      return [{ kind: "quotes", parts }];
     }
     if (char === "$" && this.text[this.position + 1] === "'" && !this.isDash)
       return [{ kind: "text", text: this.readAnsiCQuoted(), isQuoted: true }];
-    // Bash's `$"…"` is read as an ordinary double-quoted string.
-    if (char === "$" && this.text[this.position + 1] === '"' && this.isBash) {
-      this.position++;
-      return this.readQuotation('"');
-    }
     return undefined;
   }
 
@@ -295,7 +287,7 @@ export abstract class ShellScanner {
       const arithmeticPart = this.readArithmetic();
       if (arithmeticPart) return [arithmeticPart];
     }
-    if (this.isBash && this.lookingAt("$[")) return [this.readLegacyArithmetic()];
+    if (this.isBash && this.skip("$[")) return [this.readLegacyArithmetic()];
     if (this.skip("$(")) return [{ kind: "output", body: this.withNestingLimit(() => this.parseSubshellBody()) }];
     if (this.skip("${")) return [this.withNestingLimit(() => this.readBracedParameter(isQuoted))];
 
@@ -333,9 +325,8 @@ export abstract class ShellScanner {
     return undefined;
   }
 
-  /** Reads `$[…]`, bash's legacy syntax for arithmetic expansion. */
+  /** Reads the rest of `$[…]`, bash's legacy syntax for arithmetic expansion. */
   private readLegacyArithmetic(): WordPart {
-    this.position += 2;
     const expression = this.readArithmeticWord("]");
     if (!expression) throw this.unterminatedError("Missing ']'", "]");
     return { kind: "number", expression };
@@ -352,17 +343,9 @@ export abstract class ShellScanner {
       if (nesting === 0 && this.skip(end)) break;
       nesting += nestingChange(char, opener, closer);
       if (nesting < 0) return undefined;
-      if (char === "\n" || this.lookingAt("\\\n")) this.line++;
-      if (this.skip("\\\n")) continue;
-
-      const part = this.readExpansion(true);
-      if (part) {
-        parts.add(...part);
-        continue;
-      }
+      if (this.skip("\\\n")) this.line++;
       // Except in dash, double quotes are dropped in arithmetic expressions.
-      if (char !== '"' || this.isDash) parts.addText(char);
-      this.position++;
+      else if (this.isDash || !this.skip('"')) this.readInContext(char, QUOTED, parts);
     }
     return createWord(parts.finish());
   }
@@ -451,16 +434,10 @@ export abstract class ShellScanner {
       const startsLength = operand === "offset" && char === ":" && nesting === 0;
       if (char === "}" || startsLength) return createWord(parts.finish());
 
-      const part = this.readExpansion(true);
-      if (part) {
-        parts.add(...part);
-        continue;
-      }
       // `?` counts as nesting, so that the colon in `a ? b : c` does not start the length.
       if (char === "(" || char === "?") nesting++;
       else if (char === ")" || (char === ":" && nesting > 0)) nesting--;
-      parts.addText(char);
-      this.position++;
+      this.readInContext(char, QUOTED, parts);
     }
   }
 }

@@ -34,16 +34,13 @@ export const isReservedWord = (word: string, isDash: boolean): boolean =>
 /** Words of bash's grammar that mockube lacks. */
 const UNSIMULATED_KEYWORDS: ReadonlySet<string> = new Set(["coproc", "select"]);
 const CONTROL_OPERATORS = /&&|\|\||;;|[;&|()]/y;
-/** dash's redirections: an optional file descriptor of one digit, then the operator. */
-const DASH_REDIRECTION = /(\d)?(<<-|<<|<&|<>|<|>>|>&|>\||>)/y;
 const BASH_CONTROL_OPERATORS = /&&|\|\||\|&|;;&|;;|;&|[;&|()]/y;
-/** Captures a file descriptor or a `{variable}`, then the operator. `&>` and `&>>` are in a fourth group. */
-const BASH_REDIRECTION = /(?:(\d+)|\{([A-Za-z_]\w*)\})?(<<<|<<-|<<|<&|<>|<|>>|>&|>\||>)|(&>>?)/y;
-const ASH_REDIRECTION = /(\d+)?(<<-|<<|<&|<>|<|>>|>&|>\||>|&>>?)/y;
+/** An optional file descriptor, then the operator. */
 const REDIRECTIONS: Readonly<Record<Dialect, RegExp>> = {
-  dash: DASH_REDIRECTION,
-  ash: ASH_REDIRECTION,
-  bash: BASH_REDIRECTION,
+  dash: /(\d)?(<<-|<<|<&|<>|<|>>|>&|>\||>)/y,
+  ash: /(\d+)?(<<-|<<|<&|<>|<|>>|>&|>\||>|&>>?)/y,
+  // The second group is a `{variable}`, and the fourth `&>` or `&>>`.
+  bash: /(?:(\d+)|\{([A-Za-z_]\w*)\})?(<<<|<<-|<<|<&|<>|<|>>|>&|>\||>)|(&>>?)/y,
 };
 
 // Values for a syntax error's `isUnfinished`.
@@ -106,6 +103,12 @@ export abstract class ShellLexer extends ShellScanner {
   protected isSign(sign: string): boolean {
     const token = this.peek();
     return token.kind === "sign" && token.sign === sign;
+  }
+
+  protected acceptSign(sign: string): boolean {
+    if (!this.isSign(sign)) return false;
+    this.advanceToken();
+    return true;
   }
 
   protected skipBlanks(): void {

@@ -311,7 +311,10 @@ type ImpossibleField =
   "command(function).redirections[]: redirection" | "shell.state.variables.scopes[]{}.isReadOnly: boolean";
 
 /** No release has written these yet. */
-type UnreleasedField = `shell.state.traps.functionDepths[][]: ${"number" | "string"}`;
+type UnreleasedField =
+  | `shell.state.traps.functionDepths[][]: ${"number" | "string"}`
+  | `shell.state.getoptsOfCallers[].${"index" | "offset"}: number`
+  | "shell.state.limits{}: string";
 
 // A field that is added to the stored form needs a sample too, from the first release that writes it.
 ({}) satisfies Record<Exclude<StoredField, (typeof SAMPLED_FIELDS)[number] | ImpossibleField | UnreleasedField>, never>;

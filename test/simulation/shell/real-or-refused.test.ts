@@ -12,6 +12,42 @@ function run(shell: string, script: string) {
 /** The results are those of bash 5.2.15, dash 0.5.12 and BusyBox 1.35. */
 const CASES: Readonly<Record<string, Case[]>> = {
   bash: [
+    [
+      "opens a folder, and fails only to read it",
+      `hosts=(old); mapfile hosts < /etc; echo $? \${#hosts[@]}; read -r line < /etc; echo $?; : < /etc; echo $?`,
+      "0 0\n1\n0\n",
+      0,
+    ],
+    [
+      "gives the ERR trap the previous command's line if a loop's input is missing",
+      "trap 'echo $LINENO' ERR\ntrue\nwhile read -r host; do\n:\ndone < hosts\n:",
+      "2\n",
+      0,
+    ],
+    [
+      "prints printf's error after the last whole line",
+      "printf 'ports\\nhttp=%d\\n' web 2>&1 | cut -c -5",
+      "ports\nbash:\nhttp=\n",
+      0,
+    ],
+    [
+      "keeps the position of getopts with a local OPTIND",
+      "f() { local OPTIND; getopts q o -q; echo $o; }; for i in 1 2; do getopts vx flag -vx; echo $flag; f; done",
+      "v\nq\nx\nq\n",
+      0,
+    ],
+    ["restarts getopts inside a word", "getopts vx o -vx; OPTIND=1; getopts vx o -vx; echo $o", "v\n", 0],
+    ["passes its limits on to a child", "ulimit -n 700; bash -c 'ulimit -n'; :", "700\n", 0],
+    [
+      "has a read-only UID, unless it inherits one",
+      "UID=1000\necho $? $UID; env UID=7 bash -c 'echo $UID'",
+      "1 0\n7\n",
+      0,
+    ],
+    ["has the same PPID in a subshell", '[ "$(echo $PPID)" = $PPID ]; echo $?', "0\n", 0],
+    ["does not pass on a value for a read-only variable", "readonly mode=a; mode=b printenv mode; echo $?", "1\n", 0],
+    ["uppercases one character to one", `LANG=C.UTF-8; word=größe; echo \${word^^}`, "GRÖßE\n", 0],
+    ["has a default PS4", 'echo "<$PS4>"', "<+ >\n", 0],
     ["loops without a condition", "for ((n = 1; ; n *= 3)); do echo $n; ((n > 5)) && break; done", "1\n3\n9\n", 0],
     ["expands a range of one number", 'for i in {4..4}; do echo "web-$i"; done', "web-4\n", 0],
     [
@@ -197,6 +233,17 @@ const CASES: Readonly<Record<string, Case[]>> = {
     ["tells a wrong operand of wait from an unknown process", "wait web; echo $?", "1\n", 0],
   ],
   dash: [
+    [
+      "gives each function its own position for getopts",
+      "f() { while getopts q o; do echo $o; done; }; set -- -v -x; while getopts vx flag; do echo $flag; f -q; done",
+      "v\nq\nx\nq\n",
+      0,
+    ],
+    ["restarts getopts after a shift", "set -- -a -b -c; getopts abc o; shift; getopts abc o; echo $o", "b\n", 0],
+    ["prints printf's error before its output", "printf 'ports\\n%d\\n' web 2>&1 | cut -c -5", "dash:\nports\n0\n", 0],
+    ["goes on after an error in a here-document", "set -u; cat <<END\n$TOKEN\nEND\necho $?", "2\n", 0],
+    ["stops at a value for a read-only variable", "readonly mode=a; mode=b env; echo after", "", 2],
+    ["replaces an inherited PPID", "PPID=none dash -c 'echo $PPID' | grep -c none", "0\n", 1],
     ["calculates with a negative variable", "n=-4; echo $((n + 1))", "-3\n", 0],
     ["counts an unset variable as 0 with -u", "set -u; echo $((retries + 1))", "1\n", 0],
     ["empties OPTARG for a flag", 'set -u; getopts v flag -v; echo "$flag<$OPTARG>"', "v<>\n", 0],
@@ -227,6 +274,8 @@ const CASES: Readonly<Record<string, Case[]>> = {
     ["has no long options", "dash --login -c :", "", 2],
   ],
   ash: [
+    ["prints printf's error in its place", "printf 'port=%d\\n' web 2>&1", "port=ash: invalid number 'web'\n0\n", 1],
+    ["goes on after an error in a here-document", "cat <<END\n$((1 / 0))\nEND\necho $?", "1\n", 0],
     ["has an ERR trap", "trap 'echo failed' ERR; false; echo after", "failed\nafter\n", 0],
     ["returns a trap's status", "trap 'return 6' USR1; f() { kill -USR1 $$; echo on; }; f; echo $?", "6\n", 0],
     ["has no negative exit code", "exit -1", "", 2],
@@ -264,6 +313,12 @@ describe("what bash has, and mockube lacks", () => {
     `text=KEY; value='a&b'; echo "\${text/KEY/$value}"`,
     "f() { IFS=, local x=1; }; f",
     "type -a ls",
+    "f() { :; }; type f > text",
+    "kill -l 0",
+    "kill -s XCPU $$",
+    "declare -p SHELLOPTS",
+    "echo /proc/self/fd/*",
+    "bash --rcfile rc -i < /dev/null || exit",
     "dirs -v",
     "cd /tmp /etc",
     "command -p ls",
@@ -303,7 +358,7 @@ describe("what bash has, and mockube lacks", () => {
     expect([out, error]).toEqual(["", expect.stringContaining("is not simulated by mockube")]);
   });
 
-  it.each(['echo "at $BASH_COMMAND"', "RANDOM=3", "ulimit -n 4096", "f() { :; }; type f"])(
+  it.each(['echo "at $BASH_COMMAND"', "RANDOM=3", "ulimit -n 4096", "trap : PWR"])(
     "says so, and goes on after %s",
     async (script) => {
       const { out, error } = await run("bash", `${script}\necho after`);
@@ -313,13 +368,30 @@ describe("what bash has, and mockube lacks", () => {
 });
 
 describe("what dash has, and mockube lacks", () => {
-  it.each([`set a/ b/; echo \${@%/}`, "v='a b'; command export w=$v", "umask a=u", "OPTIND=x; getopts a o"])(
-    "ends the script at %s",
-    async (script) => {
-      const { out, error } = await run("dash", `${script}\necho after`);
-      expect([out, error]).toEqual(["", expect.stringContaining("is not simulated by mockube")]);
-    },
-  );
+  it.each([
+    `set a/ b/; echo \${@%/}`,
+    "v='a b'; command export w=$v",
+    "umask a=u",
+    "OPTIND=x; getopts a o",
+    "echo [[:digit\\:]]",
+  ])("ends the script at %s", async (script) => {
+    const { out, error } = await run("dash", `${script}\necho after`);
+    expect([out, error]).toEqual(["", expect.stringContaining("is not simulated by mockube")]);
+  });
+});
+
+it.each([
+  ["bash", "<part>\n"],
+  ["ash", "<>\n"],
+])("gives what %s keeps of an unfinished line when read times out", async (shell, out) => {
+  const { run, clock, isAtWork } = boot();
+  const result = run([shell, "-c", '{ printf part; sleep 2; } | { read -t 1 line; echo "<$line>"; }']);
+  for (const _second of [1, 2]) {
+    do await new Promise((resolve) => setImmediate(resolve));
+    while (isAtWork() || clock.next() === undefined);
+    clock.advance(1000);
+  }
+  expect((await result).out).toBe(out);
 });
 
 it("lets SECONDS count on from an assigned value", async () => {

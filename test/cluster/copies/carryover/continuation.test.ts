@@ -50,6 +50,18 @@ const CASES: readonly Case[] = [
     expected: "fixture",
   },
   {
+    name: "the limits of ulimit",
+    pod: app("ulimit -n 700 2> /dev/null; sleep 40; ulimit -n > /d/f; sleep inf"),
+    after: "cat /d/f",
+    expected: "700",
+  },
+  {
+    name: "the position of getopts in the caller of a running function",
+    pod: app("f() { getopts q o; sleep 40; }; set -- -vx; getopts vx o; f -q; getopts vx o; echo $o > /d/f; sleep inf"),
+    after: "cat /d/f",
+    expected: "x",
+  },
+  {
     name: "a client's file that the command has moved",
     pod: app("until [ -f /tmp/in ]; do sleep 1; done; mv /tmp/in /tmp/out; sleep inf"),
     before: "echo x > /tmp/in; sleep 0",
