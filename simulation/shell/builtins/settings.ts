@@ -177,6 +177,7 @@ export const getopts: ShellBuiltin = async (shell, [, spec, name, ...explicitWor
   const words = explicitWords.length > 0 ? explicitWords : shell.positional;
   const { index, offset } = findGetoptsPosition(shell);
   const word = words[index - 1] ?? "";
+  if (shell.isBash && offset > 1 && offset >= word.length) throw unsimulatedError("changing arguments within a word");
   const isOption = word !== "--" && word.startsWith("-") && offset < word.length;
   const option: ParsedOption = isOption
     ? parseOption(shell, spec, word[offset], word.slice(offset + 1), words.at(index))

@@ -314,6 +314,7 @@ describe("what bash has, and mockube lacks", () => {
     "f() { IFS=, local x=1; }; f",
     "type -a ls",
     "f() { :; }; type f > text",
+    "getopts vx o -vx; getopts vx o -v",
     "kill -l 0",
     "kill -s XCPU $$",
     "declare -p SHELLOPTS",
