@@ -2,7 +2,7 @@
 # Runs docker-compose.yml and examples/compose as a user would. Needs `docker compose`, kubectl and dig.
 # usage: bash .ci/compose.sh [--no-build]    (--no-build uses the existing image mockube-check-mockube)
 # Checks the example, the health check, a StatefulSet, DNS over UDP and TCP, and that the state survives `restart`, `down`
-# and `kill`.
+# and `kill`. `bash .ci/release compose` runs it without an installed Docker, and pulls no image.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 exec </dev/null
@@ -58,6 +58,8 @@ check_resumed() {
 
 echo "==> the first start"
 docker compose up ${build:+--build} --wait
+# npm leaves out an optional package that it cannot install, and mockube would then use Node's SQLite
+expect 42 docker compose exec mockube node -p 'require("better-sqlite3")().prepare("select 42").pluck().get().toString()'
 docker compose exec mockube mockube kubeconfig >"$KUBECONFIG"
 kubectl apply -f examples/statefulset/web.yaml
 check_cluster
