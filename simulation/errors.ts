@@ -96,14 +96,6 @@ export class FileSystemSetUpError extends SystemError {
   }
 }
 
-export function ignoreSystemError(action: () => void): void {
-  try {
-    action();
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-  }
-}
-
 export function withSetUpError<T>(step: FileSystemSetUpError["step"], path: string, run: () => T): T {
   return tryCall(run, ({ code }) => {
     throw new FileSystemSetUpError(code, step, path);
@@ -127,7 +119,7 @@ export class ProcessEnded extends Error {
   }
 }
 
-/** Returns the result of `action`, or undefined if a system call fails. */
+/** Returns the result of `action`, or if a system call fails, that of `onError`. */
 export function tryCall<T, F = undefined>(action: () => T, onError?: (error: SystemError) => F): T | F {
   try {
     return action();

@@ -7,7 +7,7 @@ import { randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";
 import { posix } from "node:path";
 import type { Duplex } from "node:stream";
-import { ignoreSystemError } from "../../simulation/errors.js";
+import { tryCall } from "../../simulation/errors.js";
 import type { Process } from "../../simulation/kernel/program.js";
 import { BRIDGE_PORT, DIFF_LAUNCHER } from "../sandbox/types.js";
 
@@ -55,7 +55,7 @@ class BridgeSession {
   }
 
   removeFolder(): void {
-    if (this.folder !== this.sharedFolder) ignoreSystemError(() => this.process.files.removeFolder(this.folder));
+    if (this.folder !== this.sharedFolder) tryCall(() => this.process.files.removeFolder(this.folder));
   }
 
   /** Does not use `process.until`, because kubectl may end before the program does. */

@@ -16,7 +16,7 @@ import type {
   Sink,
   VolumeFile,
 } from "../../simulation/container/index.js";
-import { ignoreSystemError } from "../../simulation/errors.js";
+import { tryCall } from "../../simulation/errors.js";
 import type { ProcessFiles } from "../../simulation/files/files.js";
 import { LAB_SCRIPTS_PATH } from "../../simulation/images/catalogue/laptop.js";
 import { quoteForSh } from "../commands/run.js";
@@ -181,8 +181,8 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
     });
     const files = await containerFiles;
     // On a full disk, the terminal starts with the host's modes.
-    if (isNew) ignoreSystemError(() => setImageModes(files));
-    ignoreSystemError(() => addNodesToHosts(files, owner));
+    if (isNew) tryCall(() => setImageModes(files));
+    tryCall(() => addNodesToHosts(files, owner));
     if (isNew) addMissingLinks(files);
     if (isUnconfined) await runScript(started, updateServerScript(`${home}/.kube/config`, server));
     return started;

@@ -8,7 +8,7 @@ import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { renameWithRetries } from "../../host/files/rename.js";
 import type { ContainerConfig, FolderSource, Mount } from "../../simulation/container/index.js";
-import { ignoreSystemError } from "../../simulation/errors.js";
+import { tryCall } from "../../simulation/errors.js";
 import type { ProcessFiles } from "../../simulation/files/files.js";
 import type { LayerEntry } from "../../simulation/files/layer.js";
 import { laptopImage } from "../../simulation/images/catalogue/laptop.js";
@@ -54,7 +54,7 @@ export function setImageModes(files: ProcessFiles, entries = entriesOnDisk(), pa
 export function addMissingLinks(files: ProcessFiles, entries = entriesOnDisk(), parent = ""): void {
   if (HOST_HAS_LINKS) return;
   for (const [name, entry] of entries) {
-    if (entry.kind === "link") ignoreSystemError(() => files.makeLink(`${parent}/${name}`, entry.target));
+    if (entry.kind === "link") tryCall(() => files.makeLink(`${parent}/${name}`, entry.target));
     if (entry.kind === "directory") addMissingLinks(files, Object.entries(entry.entries), `${parent}/${name}`);
   }
 }

@@ -8,7 +8,7 @@
 import type { Duplex } from "node:stream";
 import type { Pod } from "../../client/api.js";
 import type { ContainerConfig, ProcessControl, ProcessSample, Signal } from "../../simulation/container/index.js";
-import { ignoreSystemError } from "../../simulation/errors.js";
+import { tryCall } from "../../simulation/errors.js";
 import { pipeBothWays } from "../common/pipe.js";
 import { recordConnection, recordDriver } from "../common/record-connection.js";
 import { type RunContainerState, type StartedProgram, toRunContainer, toRunFiles } from "./container.js";
@@ -85,7 +85,7 @@ function reportLaunch(member: RunMember, started: StartedProgram): void {
 
 function writeTerminationMessage({ process, config }: RunMember, message: string): void {
   const { terminationMessagePath } = config;
-  if (terminationMessagePath) ignoreSystemError(() => process.files.write(terminationMessagePath, message));
+  if (terminationMessagePath) tryCall(() => process.files.write(terminationMessagePath, message));
 }
 
 export class SharedProcess {

@@ -1,4 +1,4 @@
-import { CapacityError, ignoreSystemError, SystemError, type WriteError } from "../errors.js";
+import { CapacityError, SystemError, tryCall, type WriteError } from "../errors.js";
 import type { Handle, Opening } from "./files.js";
 import type { OpenNode, Stat } from "./node.js";
 
@@ -38,7 +38,7 @@ export class OpenFile implements Handle {
     } catch (error) {
       // Linux stores what fits, and refuses the program's next call with the rest. Source: write(2).
       if (error instanceof CapacityError && error.excess < bytes.length)
-        ignoreSystemError(() => this.store(bytes.subarray(0, bytes.length - error.excess)));
+        tryCall(() => this.store(bytes.subarray(0, bytes.length - error.excess)));
       throw this.toWriteError(error);
     }
   }

@@ -4,6 +4,7 @@
  */
 import { readdirSync, type Stats } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import type { HostFileSystem, HostNameRules } from "./host.js";
 import { escapeName, isPortableName, isWindowsName, unescapeName } from "./stored-name.js";
 
@@ -106,12 +107,8 @@ export class HostFileNames {
   }
 
   private tryLookUp(folder: string, name: string): HostEntry | undefined {
-    try {
-      return this.lookUp(folder, name);
-    } catch {
-      // Ignore the error here. It occurs again, and is reported, when the file is accessed.
-      return undefined;
-    }
+    // An error occurs again, and is reported, when the file is accessed.
+    return unlessThrows(() => this.lookUp(folder, name));
   }
 
   private lookUpEscaped(folder: string, name: string): HostEntry {

@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 // biome-ignore lint/style/noRestrictedImports: the probe does not run on Windows
 import { existsSync, lstatSync, mkdirSync, readdirSync, rmSync, type Stats, unlinkSync } from "node:fs";
 import { join } from "node:path";
+import { succeeds, unlessThrows } from "../../api/machinery/unless-throws.js";
 
 export interface HostNameRules {
   /** Whether the host ignores differences in case or Unicode normalization when it looks up a name. */
@@ -58,12 +59,9 @@ function probeNameRules(folder: string): HostNameRules | undefined {
 
 /** Creates a subfolder with this name, and returns whether the file system stored the name unchanged. */
 function probeNamePreserved(folder: string, name: string): boolean {
-  try {
-    mkdirSync(join(folder, name));
-    return readdirSync(folder).includes(name);
-  } catch {
-    return false;
-  }
+  return (
+    succeeds(() => mkdirSync(join(folder, name))) && unlessThrows(() => readdirSync(folder))?.includes(name) === true
+  );
 }
 
 /**

@@ -1,5 +1,7 @@
 /** Tracks the files that pods have open on a disk, so that they can be replaced on Windows too. */
+
 import { closeSync, fstatSync, linkSync, lstatSync, openSync, renameSync, type Stats, unlinkSync } from "node:fs";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { SystemError } from "../errors.js";
 
 /** The descriptor can change between two calls, so every read and write must give its position. */
@@ -63,12 +65,11 @@ export class OpenFiles {
       for (const file of files) file.detach();
       renameSync(source, target);
     } finally {
-      try {
+      // The caller needs the result of the rename. A detached file reports EIO, and the next start removes the link.
+      unlessThrows(() => {
         for (const file of files) file.attach(scratchPath);
         unlinkSync(scratchPath);
-      } catch {
-        // The caller needs the result of the rename. A detached file reports EIO, and the next start removes the link.
-      }
+      });
     }
   }
 }

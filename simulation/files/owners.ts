@@ -87,7 +87,7 @@ export class OwnershipJournal {
 
   /** Forgets a file that is gone. On a full disk the record stays, until another file takes the path. */
   forgetRemoved(path: string): void {
-    unlessDiskFull(() => this.forget(path));
+    unlessFailsWith("ENOSPC", () => this.forget(path));
   }
 
   /** Forgets many files that are gone. On a full disk, their records stay in the journal. */
@@ -123,7 +123,7 @@ export class OwnershipJournal {
   private compact(): void {
     const compacted = serializeRecords(this.loadRecords());
     // The change that led here is already recorded, so it must not fail.
-    unlessDiskFull(() => {
+    unlessFailsWith("ENOSPC", () => {
       this.journal.replace(compacted);
       this.journalLength = compacted.length;
     });
@@ -138,8 +138,6 @@ export class OwnershipJournal {
     return this.cachedRecords;
   }
 }
-
-const unlessDiskFull = (write: () => void): void => unlessFailsWith("ENOSPC", write);
 
 /** Writes each record under its first path, and its other paths as hard links. */
 function serializeRecords(records: OwnerRecords): string {

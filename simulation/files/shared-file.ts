@@ -3,7 +3,7 @@
  * is in memory until its first change. Then it moves to the pod's folder, where restarts and forks find it.
  */
 import { posix } from "node:path";
-import { ignoreSystemError } from "../errors.js";
+import { tryCall } from "../errors.js";
 import type { Disks } from "./disks.js";
 import { file, folder } from "./layer.js";
 import { memoryVolume } from "./memory.js";
@@ -95,7 +95,7 @@ export function sharedFileVolume(
 /** Makes all containers see the generated content again. The file stays, because real containers have it mounted. */
 export function resetSharedFile({ content, sharedPath }: FileSource, disks: Disks): void {
   // After a failure, the container can start with the changed file.
-  ignoreSystemError(() => {
+  tryCall(() => {
     const stored = sharedPath && storedFile(sharedPath, disks);
     if (stored) overwrite(stored, content());
   });

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
-import { SystemError, WriteError } from "../errors.js";
+import { SystemError, tryCall, WriteError } from "../errors.js";
 import { mayChangeOwners } from "./capabilities.js";
 import type { Handle, Opening, ProcessFiles } from "./files.js";
 import { OpenFile } from "./handle.js";
@@ -408,13 +408,8 @@ export class FileTreeView implements ProcessFiles {
   }
 
   private tryFind(path: string): MountedNode | undefined {
-    try {
-      const result = this.tree.tryWalk(this.credentials, this.folder, path, true);
-      return typeof result === "string" ? undefined : result.resolved;
-    } catch (error) {
-      if (error instanceof SystemError) return undefined;
-      throw error;
-    }
+    const result = tryCall(() => this.tree.tryWalk(this.credentials, this.folder, path, true));
+    return typeof result === "object" ? result.resolved : undefined;
   }
 
   private resolveFolder(path: string): MountedFolder {

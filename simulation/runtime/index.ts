@@ -2,6 +2,7 @@
 
 import type { ImageReference } from "../../api/machinery/image-reference.js";
 import type { RandomStream } from "../../api/machinery/random-stream.js";
+import { resultOrError } from "../../api/machinery/unless-throws.js";
 import type { ContainerConfig, Containers } from "../container/index.js";
 import { FileSystemSetUpError } from "../errors.js";
 import { type DiskGuards, Disks } from "../files/disks.js";
@@ -179,13 +180,8 @@ export function createContainers({
     tryFileSystem(config) {
       const network = podNetwork.createStack("", async () => undefined);
       const kernel = new Kernel({ ...kernelOptions, hostname: "", network, work: new ContainerWork(NO_ACTIVITY) });
-      try {
-        createRootFileSystem(config, resolveImage, kernel, { disks, quota: new FileQuota({}) });
-        return undefined;
-      } catch (error) {
-        if (error instanceof FileSystemSetUpError) return error;
-        throw error;
-      }
+      const create = () => void createRootFileSystem(config, resolveImage, kernel, { disks, quota: new FileQuota({}) });
+      return resultOrError(FileSystemSetUpError, create);
     },
     resetSharedFile: (source) => resetSharedFile(source, disks),
     storeSharedFile: (source) => storeSharedFile(source, disks),

@@ -5,7 +5,7 @@
  */
 
 import type { ContainerConfig, ContainerProcesses, SavedCommand, StandInImage } from "../container/index.js";
-import { ignoreSystemError, SystemError } from "../errors.js";
+import { SystemError, tryCall } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import { answerOtherPorts, createPlaceholder, unsimulatedProgram } from "../images/base/stand-ins.js";
 import { type Image, resolveCommand } from "../images/image.js";
@@ -36,7 +36,7 @@ const createAssumptionFailure =
   (message: string, terminationMessagePath = "/dev/termination-log"): Program =>
   ({ files, stderr }) => {
     // The script may have made the file read-only. The log still has the message.
-    ignoreSystemError(() => files.write(terminationMessagePath, message));
+    tryCall(() => files.write(terminationMessagePath, message));
     return writeAndReturn(stderr, `${message}\n`, 1);
   };
 

@@ -1,5 +1,4 @@
-import { SystemError } from "../../errors.js";
-import type { ProcessFiles } from "../../files/files.js";
+import { SystemError, unlessFailsWith } from "../../errors.js";
 import type { Stat } from "../../files/node.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
@@ -8,17 +7,6 @@ import { type CommandOptions, readOptions } from "../../lib/command-line/options
 import { confirm } from "./confirm.js";
 import { baseName, copy, join, lstatIfExists, remove } from "./copying.js";
 import { sourcesAndTarget } from "./targets.js";
-
-/** Renames a file. Returns false if the paths are on different file systems, and throws other errors. */
-function tryRename(files: ProcessFiles, from: string, to: string): boolean {
-  try {
-    files.rename(from, to);
-    return true;
-  } catch (error) {
-    if (!(error instanceof SystemError) || error.code !== "EXDEV") throw error;
-    return false;
-  }
-}
 
 async function copyAndRemove(process: Process, from: string, to: string): Promise<number> {
   const code = await copy(process, from, to, { recursive: true, preserve: () => true, force: true });
@@ -48,7 +36,11 @@ async function movePath(process: Process, from: string, to: string, options: Com
   if (target && options.has("i") && !(await confirm(process, `overwrite '${to}'? `))) return 0;
 
   let code = 0;
-  const isRenamed = tryRename(files, from, to);
+  // Between two file systems, the file has to be copied.
+  const isRenamed = unlessFailsWith("EXDEV", () => {
+    files.rename(from, to);
+    return true;
+  });
   if (!isRenamed) {
     const mismatch = target && describeKindMismatch(source, target);
     if (mismatch) return printErrorAndReturn(process, mismatch, 1);

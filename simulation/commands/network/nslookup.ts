@@ -1,5 +1,4 @@
 /** Implements both versions of busybox's `nslookup`: the current one (1.29 and later), and the one in older images. */
-
 import type { Process, Program } from "../../kernel/program.js";
 import { printErrorAndReturn } from "../../lib/command-line/complain.js";
 import { DnsError, type LookupAnswer, type RecordType, rcodeName, reverseName } from "../../lib/dns/message.js";

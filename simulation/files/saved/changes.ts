@@ -3,7 +3,7 @@
  * the call throws, although the layer in memory has changed.
  */
 import { posix } from "node:path";
-import { ignoreSystemError } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import type { FileNode, FileTreeNode, OpenNode } from "../node.js";
 import { ClientChanges, readWhole } from "./client-changes.js";
 import type { OwnFiles } from "./restore.js";
@@ -22,7 +22,7 @@ export class SavedChanges extends ClientChanges {
     private readonly hasListened: () => boolean,
   ) {
     super(files);
-    ignoreSystemError(() => store.load());
+    tryCall(() => store.load());
   }
 
   /** Restores the changes, unless they were made to a running server that has not started again yet. */

@@ -1,7 +1,7 @@
 /** Applies saved changes to a writable layer, in which the container's command may have written the same paths. */
 import { posix } from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
-import { ignoreSystemError } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import type { FileNode, FileTreeNode, FolderNode } from "../node.js";
 import type { SavedNode, SavedPath } from "./store.js";
 
@@ -112,11 +112,11 @@ export class LayerRestorer {
     }
     for (const { path, node, isNew } of parentsFirst) {
       if (node?.kind === "directory" && !isNew && !this.own.find(path)) this.earlyFolders.add(path);
-      ignoreSystemError(() => this.restorePath(path, node));
+      tryCall(() => this.restorePath(path, node));
     }
     // Restoring a folder's entries has changed its time.
     for (const { path, node } of parentsFirst)
-      if (node?.kind === "directory") ignoreSystemError(() => this.own.find(path)?.setTime(node.modified));
+      if (node?.kind === "directory") tryCall(() => this.own.find(path)?.setTime(node.modified));
   }
 
   private restorePath(path: string, saved: SavedNode | undefined): void {

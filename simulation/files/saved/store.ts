@@ -2,9 +2,11 @@
  * The host folder that holds a container's saved changes. A journal has a JSON line for each change of a path, of which
  * the last one counts. Contents are in files with random names, so no path of a container reaches the host.
  */
+
 import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { ignoreSystemError, SystemError } from "../../errors.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
+import { SystemError, tryCall } from "../../errors.js";
 import type { Disks } from "../disks.js";
 import { removeHostFile } from "../host.js";
 import { callHost } from "../host-calls.js";
@@ -57,12 +59,10 @@ function isSavedNode(node: SavedNode): boolean {
 
 /** Returns undefined for a line that a crash has damaged. */
 function parseLine(line: string): SavedPath | undefined {
-  try {
+  return unlessThrows(() => {
     const entry: SavedPath = JSON.parse(line);
     return entry.path.startsWith("/") && (!entry.node || isSavedNode(entry.node)) ? entry : undefined;
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** Its methods throw SystemError. Nothing is created on the host before the first change. */
@@ -103,7 +103,7 @@ export class ChangeStore {
     }
     if (this.lineCount < 2 * this.entries.size + MIN_OUTDATED_LINES) return;
     this.lineCount = this.entries.size;
-    ignoreSystemError(() => this.journal.replace([...this.entries.values()].map(formatLine).join("")));
+    tryCall(() => this.journal.replace([...this.entries.values()].map(formatLine).join("")));
   }
 
   pathsOf(content: string): readonly string[] {
@@ -171,7 +171,7 @@ export class ChangeStore {
     if (paths.size > 0) return;
     this.contents.delete(name);
     this.usedBytes -= size;
-    ignoreSystemError(() => callHost(() => removeHostFile(join(this.folder, name))));
+    tryCall(() => callHost(() => removeHostFile(join(this.folder, name))));
   }
 
   private prepareWrite(bytes: number): void {

@@ -3,6 +3,7 @@
  * the Secret's keys are those of github.com/kubernetes/ingress-nginx, images/kube-webhook-certgen. The log is mockube's.
  */
 import type { Secret } from "../../../api/kinds/schema/api/core.v1.js";
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import { ProcessEnded } from "../../errors.js";
 import { executable, folder } from "../../files/layer.js";
 import type { Process, Program } from "../../kernel/program.js";
@@ -109,13 +110,10 @@ function parsePatch(args: readonly string[]): Program | undefined {
 
 /** Returns undefined for a command line that is not simulated. */
 function parseCommand([, subcommand, ...args]: readonly string[]): Program | undefined {
-  try {
-    if (subcommand === "create") return parseCreate(args);
-    return subcommand === "patch" ? parsePatch(args) : undefined;
-  } catch (error) {
-    if (error instanceof FlagError) return undefined;
-    throw error;
-  }
+  const parse = { create: parseCreate, patch: parsePatch };
+  if (subcommand !== "create" && subcommand !== "patch") return undefined;
+  const parsed = resultOrError(FlagError, () => parse[subcommand](args));
+  return parsed instanceof FlagError ? undefined : parsed;
 }
 
 const certgen: Program = async (process) => {

@@ -5,6 +5,7 @@
  */
 
 import { isUtf8 } from "node:buffer";
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import { countWork, withWorkLimit } from "../../../api/machinery/work.js";
 import { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
 import { countMatchSteps } from "../../../api/regexp/limit.js";
@@ -87,11 +88,9 @@ export class Regex {
     if (source.length > MAX_EXPRESSION_SIZE) throw new RegexError("Regular expression too big");
     countWork((source.length + 1) * STEPS_PER_SOURCE_BYTE);
     const parser = new RegexParser(source, syntax);
-    try {
-      this.node = parser.parse();
-    } catch (error) {
-      throw error instanceof RegexError ? new RegexError(`bad regex '${source}': ${error.message}`) : error;
-    }
+    const node = resultOrError(RegexError, () => parser.parse());
+    if (node instanceof RegexError) throw new RegexError(`bad regex '${source}': ${node.message}`);
+    this.node = node;
     const size = expandedSize(this.node);
     if (size > MAX_EXPRESSION_SIZE) throw new RegexError("Regular expression too big");
 

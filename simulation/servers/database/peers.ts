@@ -1,6 +1,7 @@
 /** The protocol between replicas of a server: one JSON value per line. */
 
 import type { Duplex } from "node:stream";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import { closeWhenSilent } from "../../kernel/network/stalls.js";
 import type { Process } from "../../kernel/program.js";
 import { dialHost, HostUnreachableError, NameResolutionError } from "../../lib/net/connection.js";
@@ -38,13 +39,8 @@ function openJsonChannel(
   let isFirst = true;
   let isRefused = false;
   const handleLine = (line: string): void => {
-    let value: unknown;
-    try {
-      value = JSON.parse(line);
-    } catch {
-      connection.destroy();
-      return;
-    }
+    const value: unknown = unlessThrows(() => JSON.parse(line));
+    if (value === undefined) return void connection.destroy();
     try {
       onMessage(value);
     } catch (error) {

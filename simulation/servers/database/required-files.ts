@@ -3,7 +3,7 @@
  * at their first use, so only a record tells a lost file from one that is yet to come. A file is recorded after it has
  * been written. A crash, a clone or a directory of an earlier release can therefore only have too short a record.
  */
-import { ignoreSystemError } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import { runUnobserved } from "../../files/observer.js";
 import type { Process } from "../../kernel/program.js";
 import { replaceFile } from "../../lib/io/write.js";
@@ -27,7 +27,7 @@ export function requireFiles(process: Process, folder: string, names: readonly s
   runUnobserved(files, () => {
     const added = names.filter((name) => !recorded.includes(name) && files.kind(`${folder}/${name}`));
     const text = [...recorded, ...added].map((name) => `${name}\n`).join("");
-    if (added.length > 0) ignoreSystemError(() => replaceFile(process, `${folder}/${RECORD_FILE}`, text));
+    if (added.length > 0) tryCall(() => replaceFile(process, `${folder}/${RECORD_FILE}`, text));
   });
 }
 

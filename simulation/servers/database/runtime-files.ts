@@ -1,7 +1,7 @@
 /** The sockets, lock files, PID files and temporary files that a database server creates when it starts. */
 import { posix } from "node:path";
 import type { Duplex } from "node:stream";
-import { ignoreSystemError, SystemError } from "../../errors.js";
+import { SystemError, tryCall } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
 import { socketFilePort } from "../../kernel/unix-sockets.js";
 import { acceptConnections } from "../../lib/net/listener.js";
@@ -28,7 +28,7 @@ const OMITTED_FOLDER = /^\/(?:opt\/|run\/lock\/|var\/(?:lock\/|log\/|lib\/mysql-
 function create({ files }: Process, { kind, path, mode, content = "" }: RuntimeFile): void {
   if (kind === "socket") {
     // A killed server leaves its socket behind, and so does a copy of a volume.
-    ignoreSystemError(() => files.remove(path));
+    tryCall(() => files.remove(path));
     files.makeSocket(path, mode);
     return;
   }
@@ -84,7 +84,7 @@ export async function withRuntimeFiles(
   };
   try {
     const code = await run();
-    for (const path of createdPaths) ignoreSystemError(() => process.files.remove(path));
+    for (const path of createdPaths) tryCall(() => process.files.remove(path));
     return code;
   } finally {
     for (const close of listeners) close();

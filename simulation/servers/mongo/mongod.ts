@@ -1,5 +1,6 @@
 /** The image's entry point, and the startup and shutdown of `mongod`. */
 import type { Duplex } from "node:stream";
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import { SystemError } from "../../errors.js";
 import { runUnobserved } from "../../files/observer.js";
 import { resolveBindAddresses } from "../../kernel/network/virtual-network.js";
@@ -332,10 +333,6 @@ const becomeServer = createEntrypoint(
 );
 
 export const runEntrypoint: Program = (process) => {
-  try {
-    return becomeServer(process);
-  } catch (error) {
-    if (!(error instanceof CommandError)) throw error;
-    return writeAndReturn(process.stderr, `error: ${error.message}\n`, 1);
-  }
+  const result = resultOrError(CommandError, () => becomeServer(process));
+  return result instanceof CommandError ? writeAndReturn(process.stderr, `error: ${result.message}\n`, 1) : result;
 };

@@ -1,6 +1,7 @@
 /**
  * A server's data. Its data directory holds a log of all changes (the oplog), from which the collections are rebuilt.
  */
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import type { Handle, ProcessFiles } from "../../files/files.js";
 import { appendRecord } from "../../lib/io/write.js";
 import { MongoError } from "./errors.js";
@@ -27,12 +28,8 @@ export const keyOf = ({ _id }: MongoDocument): string => JSON.stringify(_id);
  * of a line. Only the last record of such a line is used.
  */
 function parseChange(line: string): MongoChange {
-  try {
-    return JSON.parse(line);
-  } catch {
-    const recordStarts = [...line.matchAll(/\{"id":"\w+","collection":/g)];
-    return JSON.parse(line.slice(recordStarts.at(-1)?.index));
-  }
+  const lastRecord = () => line.slice([...line.matchAll(/\{"id":"\w+","collection":/g)].at(-1)?.index);
+  return unlessThrows(() => JSON.parse(line)) ?? JSON.parse(lastRecord());
 }
 
 export class MongoStore {

@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { ignoreSystemError } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { makeFolders, writeAndReturn } from "../../lib/io/write.js";
 import { assignDataOwner } from "../database/data-owner.js";
@@ -56,7 +56,7 @@ class MysqlEntrypoint {
     // MariaDB's entry point does not create these folders. If they cannot be created, the server reports it.
     if (this.dialect.product === "MySQL") {
       for (const path of [socketPathOf(settings), pidFileOf(settings)])
-        ignoreSystemError(() => makeFolders(process.files, posix.dirname(path)));
+        tryCall(() => makeFolders(process.files, posix.dirname(path)));
     }
 
     const hasSystemDatabase = process.files.kind(`${dataDir}/mysql`) === "directory";
@@ -66,7 +66,7 @@ class MysqlEntrypoint {
     }
     // As on a real server, the folder has a file, so it survives a copy that drops empty folders.
     const logTable = `${dataDir}/mysql/general_log.CSV`;
-    ignoreSystemError(() => process.files.kind(logTable) ?? process.files.write(logTable, "", { mode: 0o640 }));
+    tryCall(() => process.files.kind(logTable) ?? process.files.write(logTable, "", { mode: 0o640 }));
     this.linkPackageSocket(socketPathOf(settings));
     return process.become(command);
   }
@@ -74,8 +74,8 @@ class MysqlEntrypoint {
   private linkPackageSocket(socket: string): void {
     const { files } = this.process;
     if (this.dialect.product !== "MySQL" || socket === PACKAGE_SOCKET) return;
-    ignoreSystemError(() => files.remove(PACKAGE_SOCKET));
-    ignoreSystemError(() => files.makeLink(PACKAGE_SOCKET, socket));
+    tryCall(() => files.remove(PACKAGE_SOCKET));
+    tryCall(() => files.makeLink(PACKAGE_SOCKET, socket));
   }
 
   /** Reads an environment variable of the image: `USER` stands for `MYSQL_USER` or `MARIADB_USER`. */

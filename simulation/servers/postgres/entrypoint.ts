@@ -1,6 +1,6 @@
 /** The entry point of the postgres image, which initializes a new database, and the `postgres` command. */
 
-import { ignoreSystemError } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { listFiles, makeFolders, writeAndReturn } from "../../lib/io/write.js";
 import { assignDataOwner } from "../database/data-owner.js";
@@ -182,7 +182,7 @@ export const entrypoint =
     if (await refusesRealData(process, dataDir)) return 1;
     await migratePinnedData(process, build, dataDir);
     assignDataOwner(process.files, dataDir, "postgres");
-    ignoreSystemError(() => makeFolders(process.files, POSTGRES_SOCKET_DIR));
+    tryCall(() => makeFolders(process.files, POSTGRES_SOCKET_DIR));
     if (readSeed(process, dataDir)?.checksMode) restrictDataFolder(process, dataDir);
     const startup = { process, dialect: dialectOf(build), args: command, folder: dataDir };
     if (!(await passesStartupRules(POSTGRES_STARTUP_RULES, "entrypoint", startup))) return 1;

@@ -3,7 +3,7 @@
  * workload rolls out, but it refuses whatever depends on that data.
  */
 import { posix } from "node:path";
-import { ignoreSystemError } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { unsimulatedStub } from "../../kernel/stubs.js";
 import { notSimulatedMessage, REAL_SERVER_ADVICE } from "../../kernel/unsimulated.js";
@@ -29,7 +29,7 @@ export const pgBasebackup =
     const { files, args, trace } = process;
     const folder = findOptionValue(args, "D", "pgdata") ?? "-";
     if (trace?.supervisor.isActive && folder !== "-" && !files.kind(`${folder}/PG_VERSION`))
-      ignoreSystemError(() => {
+      tryCall(() => {
         makeFolders(files, posix.resolve(files.folder, folder));
         files.write(`${folder}/${SKIPPED_BACKUP}`, `${notSimulatedMessage("pg_basebackup")}, and was skipped\n`);
         if (args.some((arg) => /^(?:-[PvwW]*R|--write-recovery-conf)/.test(arg)))

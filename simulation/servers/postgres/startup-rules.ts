@@ -1,4 +1,5 @@
 /** Mistakes that stop the real image. Sources: docker-entrypoint.sh of docker-library/postgres, and the server's messages. */
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import { SystemError, tryCall } from "../../errors.js";
 import { readUsers } from "../../files/users.js";
 import { FILE_VARIABLES } from "../database/image-variables.js";
@@ -48,16 +49,12 @@ function checkTemporaryAccount({ process: { files, env } }: SqlStartup): string 
   if (uid < FIRST_CUSTOM_UID || env.has("NSS_WRAPPER_PASSWD") || readUsers(files).some(({ id }) => id === uid))
     return undefined;
   const path = `${env.get("TMPDIR") || "/tmp"}/tmp.XXXXXXXXXX`;
-  try {
+  const touch = (): undefined => {
     files.write(path, "");
     files.remove(path);
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    return error.code === "EROFS"
-      ? `mktemp: failed to create file via template '${path}': ${error.message}`
-      : undefined;
-  }
+  };
+  const error = resultOrError(SystemError, touch);
+  return error?.code === "EROFS" ? `mktemp: failed to create file via template '${path}': ${error.message}` : undefined;
 }
 
 export const POSTGRES_STARTUP_RULES: readonly StartupRule[] = [

@@ -1,4 +1,5 @@
 /** Loads an AOF in slices, so that a long history neither fills the heap nor blocks the cluster. */
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import { countWork, type Pausable } from "../../../api/machinery/work.js";
 import type { Handle } from "../../files/files.js";
 import type { Process } from "../../kernel/program.js";
@@ -28,11 +29,8 @@ function readStart(file: Handle, length: number): string {
 function measurePreamble(file: Handle): number {
   const { size } = file.stat();
   for (let length = SLICE_BYTES; length < size; length *= 4) {
-    try {
-      return parseRdb(readStart(file, length), () => {}).endOffset;
-    } catch (error) {
-      if (!(error instanceof TruncatedRdbError)) throw error;
-    }
+    const rdb = resultOrError(TruncatedRdbError, () => parseRdb(readStart(file, length), () => {}));
+    if (!(rdb instanceof TruncatedRdbError)) return rdb.endOffset;
   }
   return size;
 }

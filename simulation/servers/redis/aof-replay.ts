@@ -4,6 +4,7 @@
  * that are refused today, so they have rules of their own.
  */
 
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import type { AofReplayer } from "./aof-loader.js";
 import type { CommandHost, RedisCommand } from "./command.js";
 import type { RedisKeyspace } from "./keyspace.js";
@@ -46,13 +47,7 @@ function repairCommand(db: RedisKeyspace, words: readonly string[]): readonly st
 
 /** Returns the RedisError that `run` throws. */
 function errorOf(run: () => void): RedisError | undefined {
-  try {
-    run();
-    return undefined;
-  } catch (error) {
-    if (error instanceof RedisError) return error;
-    throw error;
-  }
+  return resultOrError(RedisError, () => void run());
 }
 
 /** The returned function throws RedisError for an unknown command. A command that merely fails is logged. */

@@ -1,4 +1,5 @@
 /** Decides which changes `CONFIG SET` accepts, and in which form their values are stored. */
+import { resultOrError } from "../../../api/machinery/unless-throws.js";
 import { BYTES_PER_UNIT, hasDefault, normalizeName, type RedisConfig } from "./config.js";
 import { MAX_INT32, MAX_INT64, parseInt64 } from "./numbers.js";
 import { RedisError } from "./protocol.js";
@@ -81,11 +82,9 @@ export const settingError = (name: string, reason: string): RedisError =>
 function parseValue(word: string, text: string): string {
   // Redis 8.8 has these policies, which 7.4 lacks.
   if (normalizeName(word) === "maxmemory-policy" && /-lrm$/i.test(text)) throw unsimulatedError(`the policy ${text}`);
-  try {
-    return PARSERS[normalizeName(word)]?.(text) ?? text;
-  } catch (error) {
-    throw error instanceof RedisError ? settingError(word.toLowerCase(), error.message) : error;
-  }
+  const value = resultOrError(RedisError, () => PARSERS[normalizeName(word)]?.(text) ?? text);
+  if (value instanceof RedisError) throw settingError(word.toLowerCase(), value.message);
+  return value;
 }
 
 /** Checks all names and then all values, so that a refused command changes nothing. Throws RedisError. */

@@ -1,5 +1,6 @@
 /** The events of the binary log, each of which describes the effect of one statement. */
 import { hash } from "node:crypto";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import type { SqlEvent } from "./connection.js";
 import type { SqlRowChange, SqlRowObserver } from "./preupdate.js";
 import type { SqlTable, SqlTableName } from "./tables.js";
@@ -47,12 +48,9 @@ export type BinlogEvent = RowsEvent | BulkEvent | DefinitionEvent | SqlEvent;
  * column.
  */
 export function toLogText(value: unknown): string {
-  try {
-    return JSON.stringify(value);
-  } catch {
-    // Bigints are rare, and a replacer makes serialization several times slower.
-    return JSON.stringify(value, (_, item) => (typeof item === "bigint" ? String(item) : item));
-  }
+  // Bigints are rare, and a replacer makes serialization several times slower.
+  const replacer = (_: string, item: unknown): unknown => (typeof item === "bigint" ? String(item) : item);
+  return unlessThrows(() => JSON.stringify(value)) ?? JSON.stringify(value, replacer);
 }
 
 /** Lists a table's column types, without the display widths of integers. */

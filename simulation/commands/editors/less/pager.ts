@@ -2,7 +2,6 @@
  * The pager of `less`. It can display its input before the input has ended. Each input line wraps into one or more
  * screen rows.
  */
-
 import type { WindowSize } from "../../../container/index.js";
 import { Regex, RegexError, withRegexLimit } from "../../../lib/regex/index.js";
 import type { FullScreen, ScreenFrame } from "../../../lib/terminal/full-screen.js";

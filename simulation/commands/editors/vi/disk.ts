@@ -1,5 +1,4 @@
 /** vi's file commands: `:w`, `:e` and `:r`. */
-
 import { SystemError, tryCall } from "../../../errors.js";
 import { tryOrFail } from "../../../lib/command-line/complain.js";
 import { isDos, toUnixLineEndings } from "../file.js";

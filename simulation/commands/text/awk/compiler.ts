@@ -266,7 +266,7 @@ export class ExpressionCompiler {
     const storage = this.compileTarget(target);
     const calculate = CALCULATIONS[operator.slice(0, -1)];
     // In a compound assignment, such as `+=`, only BusyBox reads the old value before the right side has run.
-    const readsFirst = calculate && this.dialect.isBusybox;
+    const readsFirst = operator !== "=" && this.dialect.isBusybox;
     if (readsFirst) this.emit((machine) => machine.push(storage.load(machine)));
     this.compileExpression(value);
     this.emit((machine) => {

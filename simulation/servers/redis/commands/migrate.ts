@@ -1,5 +1,6 @@
 /** `MIGRATE` moves keys to another server. Source: migrateCommand and restoreCommand in cluster.c. */
 
+import { resultOrError } from "../../../../api/machinery/unless-throws.js";
 import type { Process } from "../../../kernel/program.js";
 import { RedisClient, RedisConnectionError } from "../client.js";
 import { parseCommandOptions, type RedisCall, toExpiryTime } from "../command.js";
@@ -113,11 +114,7 @@ export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promis
 /** Parses the payload of RESTORE, which is an RDB file with exactly one key. */
 function parsePayload(payload: string): RdbRecord {
   const records: RdbRecord[] = [];
-  try {
-    parseRdb(payload, (record) => records.push(record));
-  } catch (error) {
-    if (!(error instanceof RdbError)) throw error;
-  }
+  resultOrError(RdbError, () => parseRdb(payload, (record) => records.push(record)));
   if (records.length !== 1) throw new RedisError("ERR DUMP payload version or checksum are wrong");
   return records[0];
 }
