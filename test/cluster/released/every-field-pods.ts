@@ -319,3 +319,20 @@ export const RESULTS: Readonly<Record<string, readonly string[]>> = {
   packages: ["frobnicate is not simulated by mockube, and was skipped", "0", "a placeholder runs"],
   "certain-failure": ["touch: cannot touch '/etc/file': Read-only file system", "exit code 1"],
 };
+
+/** The pods in `snapshot-2.1.0.tar.gz`, which use the fields that were added in that release. */
+export const PODS_OF_2_1: readonly SamplePod[] = [
+  { name: "err-trap", script: "f() { sleep 10; false; echo inside; }; trap 'echo trapped' ERR; f; false; true" },
+  {
+    name: "getopts",
+    shell: "dash",
+    script: "f() { getopts q o; sleep 10; }; set -- -vx; getopts vx o; f -q; getopts vx o; echo $o",
+  },
+  { name: "ulimit", script: "ulimit -n 700 2>/dev/null; sleep 10; ulimit -n" },
+];
+
+export const RESULTS_OF_2_1: typeof RESULTS = {
+  "err-trap": ["inside", "trapped", "exit code 0"],
+  getopts: ["x", "exit code 0"],
+  ulimit: ["700", "exit code 0"],
+};

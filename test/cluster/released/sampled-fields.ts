@@ -204,8 +204,11 @@ export const SAMPLED_FIELDS = [
   "shell.state.folder: string",
   "shell.state.functions{}.body: command",
   "shell.state.functions{}.text: string",
+  "shell.state.getoptsOfCallers[].index: number",
+  "shell.state.getoptsOfCallers[].offset: number",
   "shell.state.getoptsPosition.index: number",
   "shell.state.getoptsPosition.offset: number",
+  "shell.state.limits{}: string",
   "shell.state.jobs.jobs[].children[]: child",
   "shell.state.jobs.jobs[].number: number",
   "shell.state.jobs.jobs[].text: string",
@@ -230,6 +233,8 @@ export const SAMPLED_FIELDS = [
   "shell.state.shoptOptions[]: string",
   "shell.state.substitutionFds[]: number",
   "shell.state.traps.actions[][]: string",
+  "shell.state.traps.functionDepths[][]: number",
+  "shell.state.traps.functionDepths[][]: string",
   "shell.state.traps.exitsOnInterrupt: boolean",
   "shell.state.traps.interruptStatus: number",
   "shell.state.traps.pending[]: string",
@@ -310,11 +315,5 @@ export const SAMPLED_FIELDS = [
 type ImpossibleField =
   "command(function).redirections[]: redirection" | "shell.state.variables.scopes[]{}.isReadOnly: boolean";
 
-/** No release has written these yet. */
-type UnreleasedField =
-  | `shell.state.traps.functionDepths[][]: ${"number" | "string"}`
-  | `shell.state.getoptsOfCallers[].${"index" | "offset"}: number`
-  | "shell.state.limits{}: string";
-
 // A field that is added to the stored form needs a sample too, from the first release that writes it.
-({}) satisfies Record<Exclude<StoredField, (typeof SAMPLED_FIELDS)[number] | ImpossibleField | UnreleasedField>, never>;
+({}) satisfies Record<Exclude<StoredField, (typeof SAMPLED_FIELDS)[number] | ImpossibleField>, never>;
