@@ -40,6 +40,15 @@ const NODE_LOADER: TestUserConfig = {
 };
 const loader = run && !watch && !coverage ? NODE_LOADER : {};
 
+const HEAP_FLAGS = [
+  // with these sizes in MiB, most tests' clusters are garbage before V8 copies or marks them
+  "--min-semi-space-size=64",
+  "--max-semi-space-size=64",
+  "--initial-old-space-size=1000",
+  // V8 would otherwise collect and shrink the heap whenever a test waits for a while
+  "--no-memory-reducer",
+];
+
 /** The file to which each test file's duration is appended. */
 const durations = process.env.MOCKUBE_TEST_DURATIONS;
 
@@ -77,6 +86,8 @@ const SHARED: ViteUserConfig = {
       NODE_EXTRA_CA_CERTS: "",
       // kubectl would spend a quarter of its short life on garbage collection
       GOGC: "400",
+      // the workers keep all cores busy, so more threads in kubectl, Helm or Podman would only spin and wake each other
+      GOMAXPROCS: "1",
       // Before 1.34, kubectl reads WebSocket messages before it has created its streams. On a busy machine it then
       // discards output, and prints "Unknown stream id". Source: readyChan in client-go's remotecommand/websocket.go.
       KUBECTL_REMOTE_COMMAND_WEBSOCKETS: "false",
@@ -100,8 +111,7 @@ export default defineConfig({
       project({
         ...loader,
         name: "core",
-        // with these heap sizes in MiB, most tests' clusters are garbage before V8 copies or marks them
-        execArgv: ["--min-semi-space-size=64", "--max-semi-space-size=64", "--initial-old-space-size=1000"],
+        execArgv: HEAP_FLAGS,
         include: ["test/**/*.test.ts", "examples/**/*.test.ts"],
         exclude: [...defaultExclude, SYSTEM_PATTERN, IMAGES_PATTERN],
         provide: { cases: areCasesChosen ? "all" : "sample" },
@@ -109,6 +119,7 @@ export default defineConfig({
       project({
         ...loader,
         name: "system",
+        execArgv: HEAP_FLAGS,
         include: [SYSTEM_PATTERN, ...(areCasesChosen ? [] : SAMPLED_TESTS)],
         provide: { cases: "rest" },
         // one more on two cores, because many of these tests wait for pods in real time
