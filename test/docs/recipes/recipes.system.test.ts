@@ -29,6 +29,9 @@ const [RESERVE, MAKE_WAY, RELEASE_CLAIM] = blocksOf("rebind-volume");
 const [DELETE_OLD_CLAIM] = blocksOf("move-volume");
 const [COPY, END_COPY] = blocksOf("change-class");
 
+/** For the tests' own objects. Parsing the OpenAPI documents would take three quarters of kubectl's time. */
+const APPLY = "apply --validate=false --openapi-patch=false -f -";
+
 const DB = { NAME: "db", CLAIM: "data-db-0", POD: "db-0" };
 const APP = { CLAIM: "files", POD: "app" };
 
@@ -44,7 +47,7 @@ it("begins each recipe that deletes something with the protection", () => {
 describe.runIf(hasTool("kubectl") && process.platform !== "win32")("docs/storage-recipes.md", () => {
   let kubectl: Kubectl;
 
-  const apply = (...items: object[]) => kubectl.runOrThrow("apply -f -", { apiVersion: "v1", kind: "List", items });
+  const apply = (...items: object[]) => kubectl.runOrThrow(APPLY, { apiVersion: "v1", kind: "List", items });
   const volumeOf = (name: string) =>
     kubectl.waitForOutput(`get pvc ${name} -o jsonpath={.spec.volumeName}`, (text) => text !== "");
   const policyOf = (volume: string) =>
@@ -53,7 +56,7 @@ describe.runIf(hasTool("kubectl") && process.platform !== "win32")("docs/storage
   const waitForPhase = (what: string, phase: string) =>
     kubectl.waitForOutput(`get ${what} -o jsonpath={.status.phase}`, phase);
   const expectRefused = async (object: object) =>
-    expect(await kubectl.runExpectingFailure("apply -f -", object)).toMatch(/immutable|Forbidden/);
+    expect(await kubectl.runExpectingFailure(APPLY, object)).toMatch(/immutable|Forbidden/);
 
   async function firstPod(): Promise<string> {
     const names = await kubectl.waitForOutput("get pods -o name", (text) => text !== "");
