@@ -1,5 +1,5 @@
-// Runs the README's main command for real: waits until the cluster is ready, applies the example with kubectl, asks
-// DNS, ends it with Ctrl-C.
+// Runs a command that starts a cluster: waits until it is ready, applies the example with kubectl, asks DNS, and ends
+// it with Ctrl-C.
 import { execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import net from "node:net";
