@@ -107,7 +107,11 @@ function addPathFlags(command: Command, helmFlags: string[]): Command {
   for (const [name, description] of Object.entries(HELM_SWITCHES))
     command.option(`--${name}`, description, () => helmFlags.push(`--${name}`));
   command.option("--release <name>", "name of the Helm release (default: the chart's name)").optionsGroup(OF_CLUSTER);
-  for (const key of CLUSTER_FLAGS) command.addOption(flagOption(key, {}));
+  for (const key of CLUSTER_FLAGS) {
+    const option = flagOption(key, {});
+    if (key === "environment") option.description = "platform to imitate; without it, local";
+    command.addOption(option);
+  }
   return command;
 }
 
@@ -119,7 +123,7 @@ export function checkCommand(): Command {
     .addOption(new Option("-A, --all-namespaces", "check all namespaces, which is the default").conflicts("namespace"))
     .option(
       "--timeout <duration>",
-      `how long to wait for rollouts and Jobs; 0 does not wait; with a path, ${PATH_TIMEOUT}`,
+      `how long to wait for rollouts and Jobs; 0 does not wait. With a path, the default is ${PATH_TIMEOUT} instead`,
       parseDurationFlag,
       "60s",
     )

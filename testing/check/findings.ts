@@ -133,7 +133,8 @@ export function withPathAdvice(finding: FileFinding, kinds: readonly Kind[]): Fi
         hasFix: true,
         steps: undefined,
       };
-    const hint = "if you will delete the object first, give it the annotation mockube.dev/replace with a new value";
+    const hint =
+      "if you will delete the object yourself before the upgrade, tell this check with the annotation mockube.dev/replace and any new value";
     return { ...finding, message: `${refusal}\n${hint}` };
   }
   const [, name] = /no matches for kind "(\w+)"/.exec(message) ?? [];

@@ -262,7 +262,7 @@ class Rehearsal {
     const skipped = findings.filter(({ code }) => code === NOT_RUN).map(({ object }) => formatTarget(object));
     if (skipped.length > 0) report.notChecked.push({ what: `the programs of ${formatList(skipped)}` });
     const { valuesFiles, helmFlags } = this.options;
-    if (current.chart) report.notChecked.push({ what: "other values than these" });
+    if (current.chart) report.notChecked.push({ what: "other values than the chart's own and those of your flags" });
     else if (valuesFiles.length + helmFlags.length > 0)
       report.notChecked.push({ what: "the flags for Helm, because this is no chart" });
   }
