@@ -1,7 +1,8 @@
 // Installs what takes long or needs the network, each into an empty project outside the clone: mockube from the clone's
 // git URL, which npm builds, and from that of a release; and the wheel, with the pytest that pip downloads.
+// usage: node .ci/install.mjs FOLDER, which scripts/release.mjs has filled
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -24,9 +25,7 @@ try {
   writeFileSync(path.join(scratch, "test_node.py"), TEST);
   run(`npm install -D --allow-git=root "git+file://${root}"`);
   run("npx --no mockube exec -- kubectl get nodes");
-  run(
-    `node "${root}/scripts/release.mjs" --dist "${root}/dist" --out packages --repository https://git.example.com/team/mockube`,
-  );
+  symlinkSync(path.resolve(process.argv[2]), path.join(scratch, "packages"));
   run("rm -r node_modules package-lock.json && echo {} >package.json");
   run(
     'npm install -D --allow-git=root "git+file://$PWD/packages/mockube.git#$(git --git-dir packages/mockube.git tag --list "v*")"',

@@ -1,10 +1,9 @@
 // Installs the npm package with each package manager into an empty project outside the clone, and takes a cluster
 // through its life cycle there. Yarn uses Plug'n'Play, which replaces parts of Node's file system API.
-// usage: node .ci/package-managers.mjs [PACKAGE.tgz] [npm|pnpm|yarn...]
-// Without a package, it packs the build in dist/.
+// usage: node .ci/package-managers.mjs PACKAGE.tgz [npm|pnpm|yarn...]
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -30,13 +29,6 @@ const env = {
 function shell(command, cwd) {
   console.log(`$ ${command}`);
   return execFileSync("bash", ["--norc", "-ec", command], { cwd, env, encoding: "utf8" });
-}
-
-function pack() {
-  // --dist prevents a rebuild while other checks use dist/
-  shell(`node scripts/release.mjs --dist dist --out "${scratch}/packages"`, root);
-  const name = readdirSync(path.join(scratch, "packages")).find((file) => /^mockube-[\d.]+\.tgz$/.test(file));
-  return path.join(scratch, "packages", name);
 }
 
 function tryManager(name, tarball) {
@@ -68,8 +60,7 @@ function tryManager(name, tarball) {
 }
 
 try {
-  const args = process.argv.slice(2);
-  const tarball = args[0]?.endsWith(".tgz") ? args.shift() : pack();
+  const [tarball, ...args] = process.argv.slice(2);
   const names = args.length > 0 ? args : Object.keys(MANAGERS);
   if (names.some((name) => name !== "npm"))
     shell(`npm install --no-audit --prefix "${tools}" pnpm@12.31.0 @yarnpkg/cli-dist@4.19.0`, scratch);

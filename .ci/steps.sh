@@ -151,6 +151,14 @@ use_new_users_clone() { PATH=$own_path && enter_clone "with space/mockube"; }
 ensure_installed() { [[ -d node_modules && -x dist/cli/main.js ]] || "$@" npm ci; }
 use_installed_clone() { enter_clone mockube && ensure_installed; }
 
+# Like use_installed_clone, but also packs the release into $packages, unless an earlier step has.
+# test/packaging/install.system.test.ts expects this URL.
+packages=$scratch/packages
+use_packages() {
+  use_installed_clone && export MOCKUBE_TEST_PACKAGES=$packages && { [ -f "$packages/SHA256SUMS" ] ||
+    node scripts/release.mjs --dist dist --out "$packages" --repository https://git.example.com/shop/mockube >/dev/null; }
+}
+
 # readme NAME: the commands of the README's block that is marked ```sh NAME, joined with &&
 readme() {
   sed -n "/^\`\`\`sh $1\$/,/^\`\`\`\$/p" README.md | sed '1d;$d' | sed '$!s/$/ \&\&/' | grep . || { echo "README.md has no block marked sh $1" >&2; return 1; }

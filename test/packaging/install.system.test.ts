@@ -50,10 +50,10 @@ func TestTheShopOpens(t *testing.T) {
 `;
 
 let packages: string;
-let text: string;
 beforeAll(() => {
-  packages = project({});
-  text = release(packages, REPOSITORY);
+  // CI has packed the release already
+  packages = process.env.MOCKUBE_TEST_PACKAGES ?? project({});
+  if (!process.env.MOCKUBE_TEST_PACKAGES) release(packages, REPOSITORY);
 });
 
 /** A user's project, with the release packages in it. */
@@ -145,9 +145,14 @@ describe("installing a release outside the repository", () => {
 });
 
 describe("the release", () => {
+  let again: string;
+  let text: string;
+  beforeAll(() => {
+    again = project({});
+    text = release(again, REPOSITORY);
+  });
+
   it("is reproducible, and has checksums", () => {
-    const again = project({});
-    release(again, REPOSITORY);
     const sums = readFileSync(path.join(packages, "SHA256SUMS"), "utf8");
     expect(readFileSync(path.join(again, "SHA256SUMS"), "utf8")).toBe(sums);
     // macOS has only shasum
