@@ -47,6 +47,9 @@ async function measureTests(count: number, claims: boolean): Promise<Figure[]> {
     // Vitest does not transform packages in node_modules either
     const test = {
       globals: true,
+      // a slow test is a figure to report, and not a failure
+      testTimeout: 0,
+      hookTimeout: 0,
       maxWorkers: files,
       execArgv: ["--expose-gc"],
       server: { deps: { external: [path.dirname(path.dirname(library))] } },
