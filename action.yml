@@ -13,6 +13,11 @@ inputs:
   args:
     description: Flags of `mockube up`, except those that choose the state folder. Quotes group words, and nothing is expanded.
     default: ""
+  user-namespaces:
+    description: >-
+      If `true`, lets all programs on the runner create user namespaces, until it restarts. Ubuntu restricts that, and mapped images
+      need it for the pod's network. It needs sudo without a password.
+    default: "false"
 
   check:
     description: >-
@@ -59,6 +64,18 @@ runs:
         fi
         "$folder/bin/mockube" --version || fail "mockube does not run on $RUNNER_OS $RUNNER_ARCH"
         echo "$folder/bin" >>"$GITHUB_PATH"
+    - name: Allow user namespaces
+      if: inputs.user-namespaces != 'false'
+      shell: bash
+      env:
+        ALLOW: ${{ inputs.user-namespaces }}
+      run: |
+        fail() { echo "::error::$1"; exit 1; }
+        [[ $ALLOW == true ]] || fail "user-namespaces must be true or false"
+        [[ $RUNNER_OS == Linux ]] || { echo "::notice::user-namespaces applies only to Linux"; exit 0; }
+        # Only Ubuntu's kernel has this setting.
+        setting=kernel.apparmor_restrict_unprivileged_userns
+        [[ $(sysctl -n -e $setting) != 1 ]] || sudo -n sysctl $setting=0 || fail "cannot set $setting with sudo"
     - name: Start a cluster
       id: start
       if: inputs.start == 'true'

@@ -149,7 +149,7 @@ function checkEmulated(platform, archive) {
 }
 
 function checkAction(archive) {
-  const [install, start] = parse(readFileSync(path.join(root, "action.yml"), "utf8")).runs.steps;
+  const [install, , start] = parse(readFileSync(path.join(root, "action.yml"), "utf8")).runs.steps;
   const script = `
 export RUNNER_TEMP=$HOME GITHUB_PATH=$HOME/path GITHUB_ENV=$HOME/env GITHUB_OUTPUT=$HOME/output
 bash -eo pipefail -c "$INSTALL_STEP"

@@ -18,7 +18,12 @@ import { UserError } from "../host/user-error.js";
 import type { OpenedStore, Store } from "../storage/index.js";
 import { publishedAuthorities } from "./assembly/built-in-loops.js";
 import { startClusterCompaction } from "./assembly/compaction.js";
-import { attachConfiguredMappings, holdUnmappedImages } from "./assembly/configured-mappings.js";
+import {
+  attachConfiguredMappings,
+  checkConfiguredMappings,
+  findNetworkHolds,
+  holdUnmappedImages,
+} from "./assembly/configured-mappings.js";
 import { createControlPlane } from "./assembly/control-plane.js";
 import { createDeferredStart, type DeferredStarter, isLargeCluster } from "./assembly/deferred-start.js";
 import { withdrawStaleReadiness } from "./assembly/stale-readiness.js";
@@ -307,6 +312,8 @@ class ClusterStartup {
     const { store } = storage;
     const folder = stateFolderOf(storage);
     this.onProgress("Starting the API server");
+    const networkHolds = findNetworkHolds(options.run);
+    shutdown.add(() => networkHolds);
     const { config, whenSaved: credentialsSaved } = await withCredentials(settings, folder, state.clusterDomain);
     shutdown.add(() => credentialsSaved.catch(() => {}));
 
@@ -331,6 +338,7 @@ class ClusterStartup {
     // A client that knows the port can send requests before the cluster is ready.
     if (!isFirstStart && start.kind === "at-once") plane.time.startupGate.closeUntil(this.componentsStarted.promise);
 
+    checkConfiguredMappings(plane, await networkHolds);
     attachConfiguredMappings(plane, () => adminConnection(config, port).server);
     if (!isFirstStart) holdUnmappedImages(plane);
     if (!isFirstStart) await withdrawStaleReadiness(plane);

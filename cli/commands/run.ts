@@ -58,10 +58,8 @@ export function runCommand(): Command {
     .addOption(
       new Option(
         "--network <whose>",
-        "host: the program uses this machine's network. pod: it has the pod's IP address and can reach Services (Linux only)",
-      )
-        .choices(["host", "pod"])
-        .default("host"),
+        "host: the program uses this machine's network. pod: it has the pod's IP address and can reach Services (Linux only) (default: host for a workload or with --no-mounts, otherwise pod)",
+      ).choices(["host", "pod"]),
     )
     .addOption(
       new Option("--port <port[=port]>", "forward a pod port to a local port; can be repeated").argParser(
@@ -94,7 +92,7 @@ runs that instead. Whoever can create such a pod can run code as you.
 Examples:
   $ mockube run deployment/shop-manager -n shop-system -- go run ./cmd
   $ mockube run deploy/shop-webhook -n shop-system --network pod -- ./webhook
-  $ mockube run --image example.com/shop --network pod -- node server.js
+  $ mockube run --image example.com/shop -- node server.js
 `,
     )
     .action(async (_workload: unknown, _command: unknown, flags: RunFlags, self: Command) => {

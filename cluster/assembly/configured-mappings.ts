@@ -3,11 +3,19 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { toReference } from "../../api/machinery/image-reference.js";
+import { inEnglish } from "../../client/explanations/phrase.js";
+import { explainHold } from "../../kubelet/pod/hold.js";
 import { findOuterIds } from "../../runtimes/common/user-ids.js";
 import type { ProcessLauncher } from "../../runtimes/local/launcher/index.js";
-import { type ImageMapping, summarizeMapping } from "../../runtimes/local/mapping.js";
+import {
+  describeDefaultNetwork,
+  hasDefaultNetwork,
+  type ImageMapping,
+  summarizeMapping,
+} from "../../runtimes/local/mapping.js";
 import { listServerPrograms, resolveProgram } from "../../runtimes/local/resolve-program.js";
 import { serverOfMapping } from "../../runtimes/local/servers.js";
+import type { ImageHold } from "../../simulation/container/index.js";
 import { findImageName } from "../../simulation/modules/names.js";
 import type { Programs } from "../../simulation/modules/types.js";
 import { notify } from "../options/notify.js";
@@ -29,23 +37,54 @@ function* checkMapping({ image, command }: ImageMapping, cwd: string, programs: 
   }
 }
 
-/** `server` returns the API server's URL, which is known before any container starts. */
+function notifyAboutPrograms({ config }: PlaneWith<"config">, notice: string): void {
+  config.programNotices.add(notice);
+  notify(config.options, notice);
+}
+
+/** Resolves to the holds for the mappings whose network this machine cannot provide. It never rejects. */
+export async function findNetworkHolds(mappings: readonly ImageMapping[]): Promise<ImageHold[]> {
+  const onPodNetwork = mappings.map(summarizeMapping).filter(({ network }) => network === "pod");
+  if (onPodNetwork.length === 0) return [];
+  const { tryPodNetwork } = await import("../../runtimes/local/launcher/trial.js");
+  const refusal = await tryPodNetwork();
+  if (!refusal) return [];
+  return onPodNetwork.map(({ image, isServer }) => ({
+    image,
+    isServer,
+    cause: "noPodNetwork",
+    problem: refusal.withRemedies({ hasCommand: !isServer }),
+  }));
+}
+
+/** Says what keeps the mappings from working, and holds those that this machine cannot run. A fork does not repeat it. */
+export function checkConfiguredMappings(plane: PlaneWith<"config" | "components">, holds: readonly ImageHold[]): void {
+  const images = plane.components.pods?.mappedImages;
+  if (!images) return;
+  const { run, programs } = plane.config.options;
+  images.hold(holds);
+  const working = run.filter(({ image }) => !images.isHeld(image));
+  const withDefault = working.filter(hasDefaultNetwork).map(({ image }) => image);
+  const notices = [
+    ...holds.map((hold) => `containers will not start, because ${inEnglish(explainHold(hold))}`),
+    ...working.flatMap((mapping) => [...checkMapping(mapping, path.resolve(mapping.cwd ?? ""), programs)]),
+  ];
+  if (withDefault.length > 0) notices.push(describeDefaultNetwork(withDefault, "replica and fork"));
+  for (const notice of notices) notifyAboutPrograms(plane, notice);
+}
+
+/** Skips the mappings that are held. `server` returns the API server's URL, which is known before any container starts. */
 export function attachConfiguredMappings(
-  plane: PlaneWith<"config" | "start" | "storage" | "components">,
+  plane: PlaneWith<"config" | "storage" | "components">,
   server: () => string,
 ): void {
   if (!plane.components.pods) return;
-  const isFork = plane.start.kind === "fork";
   const images = plane.components.pods.mappedImages;
-  const warn = (notice: string): void => notify(plane.config.options, notice);
+  const warn = (notice: string): void => notifyAboutPrograms(plane, notice);
   for (const mapping of plane.config.options.run) {
+    if (images.isHeld(mapping.image)) continue;
     const summary = summarizeMapping(mapping);
-    // On the host's network, a fork's process would need the ports of its origin's.
-    const isForked = summary.network === "pod";
-    if (isFork && !isForked) continue;
-
     const cwd = path.resolve(mapping.cwd ?? "");
-    if (!isFork) for (const problem of checkMapping(mapping, cwd, plane.config.options.programs)) warn(problem);
     const createLauncher = async (): Promise<ProcessLauncher> => {
       const { ProcessLauncher } = await import("../../runtimes/local/launcher/index.js");
       const outerIds = findOuterIds(plane.config.options);
@@ -56,23 +95,23 @@ export function attachConfiguredMappings(
       );
     };
     let launcher: Promise<ProcessLauncher> | undefined;
-    const link = images.attach({ ...summary, ports: mapping.ports, isForked }, (message) => {
+    const link = images.attach({ ...summary, ports: mapping.ports, source: "option" }, (message) => {
       launcher ??= createLauncher();
       void launcher.then((created) => created.receive(message));
     });
   }
 }
 
-/** Holds back the containers of a kept cluster whose mappings this start lacks. Call it after the others are attached. */
+/** Holds back the containers of a kept cluster whose mappings this start lacks. */
 export function holdUnmappedImages({
   config,
   storage: { folder },
   components: { pods },
 }: PlaneWith<"config" | "storage" | "components">): void {
   if (!pods) return;
-  const names = readMappedImages(folder).filter((name) => !pods.mappedImages.has(name));
+  const names = readMappedImages(folder).filter((name) => !config.options.run.some(({ image }) => image === name));
   if (names.length === 0) return;
-  pods.mappedImages.held = names;
+  pods.mappedImages.hold(names.map((image) => ({ image, cause: "keptWithoutMapping" })));
   const file = path.join(folder, PROGRAMS_CONFIG_FILE);
   const advice = existsSync(file)
     ? `To run those programs again, open it with --config ${file}`

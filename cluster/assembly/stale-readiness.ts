@@ -51,7 +51,7 @@ export async function withdrawStaleReadiness({
   api: { server },
   time: { clock },
 }: PlaneWith<"config" | "api" | "time" | "components">): Promise<void> {
-  if (!pods || !(pods.mappedImages.hasLaunchers || pods.mappedImages.held.length > 0 || pods.realRuntime)) return;
+  if (!pods || (pods.mappedImages.isEmpty && !pods.realRuntime)) return;
   const client = createClient(server.services, "system:apiserver", "kubelet", { isBootstrap: true }).resource<Pod>(
     PODS,
   );

@@ -18,6 +18,7 @@ import { faultRoutes } from "./faults.js";
 import { fetchRoutes } from "./fetch.js";
 import { forkRoutes } from "./forks.js";
 import { lifecycleRoutes } from "./lifecycle.js";
+import { noticeRoutes } from "./notices.js";
 import { objectRoutes } from "./objects.js";
 import { webUiRoutes } from "./page.js";
 import { problemRoutes } from "./problems.js";
@@ -79,6 +80,7 @@ export function createControlRoutes(plane: ControlPlane): ControlEndpoints {
     ...diskRoutes(plane),
     ...problemRoutes(plane),
     ...assumptionRoutes(config.assumedSuccesses),
+    ...noticeRoutes(config.programNotices),
     ...inCallOrder(plane.time, faultRoutes(plane.api.faults)),
     ...recordedRequestRoutes(plane.api.requestRecorder),
     ...requestRoutes(auditBroadcaster, () => clock.now(), plane.api.server.services.kinds),

@@ -209,7 +209,7 @@ export function runRoutes(
         return new ConnectionHijack((connection) => {
           if (mappedImages.has(image)) return void connection.destroy();
           openSession(connection, `image:${image}`, (send) =>
-            mappedImages.attach({ image, command: query.getAll("program"), network, ports, isForked: false }, send),
+            mappedImages.attach({ image, command: query.getAll("program"), network, ports, source: "command" }, send),
           );
         });
       },

@@ -1,5 +1,7 @@
 /** What users must know about a copy, although nothing has failed. */
 
+import { inEnglish } from "../../client/explanations/phrase.js";
+import { explainHold } from "../../kubelet/pod/hold.js";
 import { notify } from "../options/notify.js";
 import type { PlaneWith } from "../plane/types.js";
 import { notifyOnce } from "../pod-files/index.js";
@@ -14,14 +16,12 @@ const describeSnapshotLosses = (plane: CopiedPlane): string[] => [
   ...describeLostFaults(plane, "restore"),
 ];
 
-/** Names the images whose containers are simulated in a fork, and the pods whose copy may be incomplete. */
+/** Names the images whose containers do not run in a fork, and the pods whose copy may be incomplete. */
 function listForkNotices(origin: CopiedPlane): string[] {
-  const reason = "which start processes only for entries of the run option with network: pod";
-  const images = origin.components.pods?.mappedImages.listUnforked() ?? [];
-  const simulated = images.map((image) => `image ${image} is simulated in forks, ${reason}`);
+  const holds = origin.components.pods?.mappedImages.listForkHolds() ?? [];
   const workloads = origin.components.pods?.launchers.listWorkloads() ?? [];
   return [
-    ...simulated,
+    ...holds.map((hold) => `containers will not start in forks, because ${inEnglish(explainHold(hold))}`),
     ...workloads.map((subject) => `${subject} does not serve forks, where that container is simulated instead`),
     ...describeCutStarts(listFirstStarts(origin.components), "forked"),
     ...describeInterruptedWork(origin, "in the fork", true),

@@ -76,9 +76,9 @@ export class RunningFork {
       { clock, auditLog, shutdown, createControlRoutes: origin.listeners.createControlRoutes },
     );
     if (copy.checkpoint) this.plane.components.pods?.kubelet.restore(copy.checkpoint);
+    const images = origin.components.pods?.mappedImages;
+    if (images) this.plane.components.pods?.mappedImages.hold([...images.listHolds(), ...images.listForkHolds()]);
     attachConfiguredMappings(this.plane, getUrl);
-    const { pods } = this.plane.components;
-    if (pods) pods.mappedImages.held = origin.components.pods?.mappedImages.held ?? [];
     const { dependents } = origin.lifecycle;
     dependents.add(stop);
     shutdown.add(() => dependents.delete(stop));

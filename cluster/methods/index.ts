@@ -188,6 +188,7 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
     checkContext,
     streamingRuntime: pods?.streamingRuntime,
     runsLocalProcess: (uid) => pods?.hasStandIn(uid) ?? false,
+    heldPods: pods?.heldPods,
     hasMappedProcesses: () => pods?.hasProcesses() ?? false,
     hasUncountedWork: () => pods?.workRegistry.hasEndlessWork === true || plane.config.options.programs !== undefined,
     pendingWaits: plane.evidence.pendingWaits,

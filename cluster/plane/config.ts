@@ -13,6 +13,7 @@ import { DEFAULT_SERVICE_RANGES, type ServiceRanges } from "../../server/pipelin
 import type { ClientCaBundle, TlsOptions } from "../../server/transport/tls.js";
 import type { ProgramAddress } from "../../server/webhooks/programs.js";
 import { AssumedSuccesses } from "../evidence/assumed-successes.js";
+import { ProgramNotices } from "../evidence/program-notices.js";
 import { issueAdminCertificate } from "../identity/admin.js";
 import { normalizeHost, type ServerNames, serverNames, withClusterDomain } from "../identity/certificate-names.js";
 import { createClientCaProvider, FRONT_PROXY_USER } from "../identity/client-ca.js";
@@ -77,6 +78,7 @@ export interface SharedClusterConfig extends ClusterSettings {
   /** The ports that forks have used, so that none is reused. */
   readonly portHistory: PortHistory;
   readonly assumedSuccesses: AssumedSuccesses;
+  readonly programNotices: ProgramNotices;
   /** The code that serves Gateways. It is loaded only for the `gatewayApi` option. */
   readonly gatewayModule: typeof import("../gateway/index.js") | undefined;
   /** Set only for the `realImages` option. */
@@ -173,8 +175,17 @@ export async function withCredentials(
   const gatewayModule = options.gatewayApi ? await import("../gateway/index.js") : undefined;
   const certManagerModule = options.certManager ? await import("../cert-manager/index.js") : undefined;
   const assumedSuccesses = new AssumedSuccesses();
+  const programNotices = new ProgramNotices();
   return {
-    config: { ...settings, ...security, clusterDomain, assumedSuccesses, gatewayModule, certManagerModule },
+    config: {
+      ...settings,
+      ...security,
+      clusterDomain,
+      assumedSuccesses,
+      programNotices,
+      gatewayModule,
+      certManagerModule,
+    },
     whenSaved,
   };
 }

@@ -28,6 +28,7 @@ import { resolveImage } from "../../kubelet/pod/identity.js";
 import { ProbePauses } from "../../kubelet/prober/pauses.js";
 import { createStreamingRuntime } from "../../kubelet/server/streaming.js";
 import { TerminationCounts } from "../../kubelet/status-manager/terminations.js";
+import { HeldPods } from "../../runtimes/local/held-pods.js";
 import { Launchers } from "../../runtimes/local/launchers.js";
 import { MappedImages } from "../../runtimes/local/mapped-images.js";
 import type { ClusterServices } from "../../runtimes/oci/context.js";
@@ -46,6 +47,7 @@ import { createPodDnsFactory } from "../network/pod-dns.js";
 import { createNetwork, type InProcessListener } from "../network/pod-network.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../options/heap-limits.js";
 import { markLocalPrograms } from "../state/local-programs-mark.js";
+import { refusingHeldPods } from "./held-refusals.js";
 import { findKubeletError } from "./kubelet-error.js";
 import type { RealImageUsage } from "./real-image-usage.js";
 import { withSilentSessions } from "./silent-sessions.js";
@@ -130,7 +132,7 @@ export interface SimulatedPods {
   readonly programs: Pick<Containers, "classifyCommand" | "hasUserProgram" | "hasOwnWireProtocol">;
   readonly networkFaults: NetworkFaults;
   /** Connects the API server to webhooks and aggregated APIs. */
-  readonly serviceBackends: Pick<StreamingRuntime, "connect">;
+  readonly serviceBackends: Pick<StreamingRuntime, "connect" | "explainUnserved">;
   /** Whether the kubelets have resumed all ready pods after a restart or in a fork, and stopped deleted ones. */
   hasResumed(): boolean;
   /** The server of a node's kubelet, for connections from outside of this process. */
@@ -144,6 +146,7 @@ export interface SimulatedPods {
    */
   registerStandIn(find: FindStandIn): () => void;
   readonly mappedImages: MappedImages;
+  readonly heldPods: HeldPods;
   readonly launchers: Launchers;
   readonly workRegistry: WorkRegistry;
   readonly probePauses: ProbePauses;
@@ -220,6 +223,19 @@ const behindGate = (
   portForward: (pod, ...rest) => gate.waitForServers(pod.uid).then(() => runtime.portForward(pod, ...rest)),
   connect: (...args) => gate.waitForServers().then(() => runtime.connect(...args)),
 });
+
+function withNodeFaults(
+  runtime: StreamingRuntime,
+  faults: NetworkFaults,
+  informers: () => Informers,
+): StreamingRuntime {
+  const nodeOf = ({ namespace, pod }: { readonly namespace: string; readonly pod: string }): string =>
+    informers().informer<Pod>(PODS).get(namespace, pod)?.spec.nodeName ?? "";
+  return {
+    ...withSilentSessions(runtime, faults, nodeOf),
+    findKubeletError: (node) => findKubeletError(informers().informer(NODES).get("", node), faults.isCutOff(node)),
+  };
+}
 
 const connectFromAnywhere =
   (containers: Pick<Containers, "dial">): StreamingRuntime["connect"] =>
@@ -322,6 +338,7 @@ export function createSimulatedPods({
     wake: (address) => kubelet.containerAccess.wakeAddress(address),
     isCertainlyClosed: (address, port) =>
       kubelet.containerAccess.isPortKnown(address, port) || gateways?.gatewayAt(address) !== undefined,
+    isReservedPort: (address, port) => mappedImages.reservesPort(() => kubelet.containerAccess.podAt(address), port),
     ...network.runtimeHooks,
     findBuiltInTcpServer: (address, port, from) =>
       network.runtimeHooks.findBuiltInTcpServer(address, port, from) ??
@@ -355,6 +372,7 @@ export function createSimulatedPods({
   const launchers = new Launchers(() => options.isFolderLost?.() || markLocalPrograms(folder));
   const podFolder = (uid: string): string => kubeletEnvironment.folders.path("pod", uid);
   const mappedImages = new MappedImages(informers, launchers, podFolder);
+  const heldPods = new HeldPods(mappedImages, informers, (uid) => standIns.has(uid));
   const probePauses = new ProbePauses();
   const realRuntime = options.createRealRuntime?.({
     clock,
@@ -401,14 +419,8 @@ export function createSimulatedPods({
     pod: (namespace, name) => informers().informer<Pod>(PODS).get(namespace, name),
     now: () => clock.now(),
   });
-  const connect = connectFromAnywhere(containers);
-  const nodeOf = ({ namespace, pod }: { readonly namespace: string; readonly pod: string }): string =>
-    informers().informer<Pod>(PODS).get(namespace, pod)?.spec.nodeName ?? "";
-  const streamingRuntime: StreamingRuntime = {
-    ...withSilentSessions(behindGate({ ...serving, connect }, startupGate), networkFaults, nodeOf),
-    findKubeletError: (node) =>
-      findKubeletError(informers().informer(NODES).get("", node), networkFaults.isCutOff(node)),
-  };
+  const gated = behindGate({ ...serving, connect: connectFromAnywhere(containers) }, startupGate);
+  const streamingRuntime = withNodeFaults(refusingHeldPods(gated, heldPods, informers), networkFaults, informers);
 
   const { folders } = kubeletEnvironment;
   const nodeServers = createNodeServers(
@@ -437,7 +449,10 @@ export function createSimulatedPods({
     programs: containers,
     networkFaults,
     apiServerRuntime: { ...streamingRuntime, connect: connectAsProxy(containers, startupGate) },
-    serviceBackends: { connect: connectAsApiServer(containers, () => startupGate.waitAsApiServer()) },
+    serviceBackends: {
+      connect: connectAsApiServer(containers, () => startupGate.waitAsApiServer()),
+      explainUnserved: streamingRuntime.explainUnserved,
+    },
     workRegistry,
     hasResumed: () =>
       informers()
@@ -451,6 +466,7 @@ export function createSimulatedPods({
     registerStandIn: (find) => standIns.register(find),
     hasStandIn: (uid) => standIns.has(uid) || mappedImages.serves(uid) || realRuntime?.serves(uid) === true,
     mappedImages,
+    heldPods,
     launchers,
     probePauses,
     copyLock: createLimiter(),

@@ -5,6 +5,7 @@ import type { Pod } from "../../client/api.js";
 import { command } from "../../client/explanations/commands.js";
 import type { ControllerDecision } from "../../client/explanations/journal.js";
 import { advise, incidental, type Phrase, say, withError } from "../../client/explanations/phrase.js";
+import { explainHold } from "../../kubelet/pod/hold.js";
 import { createErrorMessage, runcErrorMessage, startErrorMessage } from "../../kubelet/pod/runtime-errors.js";
 import { findTokenOverflows, isMemoryLimitTooLow } from "../../kubelet/volume-manager/memory.js";
 import { LAUNCHER_PREFIX } from "../../simulation/container/index.js";
@@ -91,10 +92,11 @@ function adviseOnRunningContainer(context: CheckContext, target: InspectedContai
   const { pod, container, status, field } = target;
   const killed = adviseOnKill(context, target, status.containerID);
   if (killed) return killed;
-  if (context.standInOf(pod.metadata.uid ?? "", container.name)?.isHeld)
+  const hold = context.standInOf(pod.metadata.uid ?? "", container.name)?.hold;
+  if (hold)
     return {
       isFailure: true,
-      cause: say`container ${container.name} of ${nameOf(pod)} is not started, because it ran a local program when the cluster was kept, and this start has no mapping for its image`,
+      cause: say`container ${container.name} of ${nameOf(pod)} is not started, because ${explainHold(hold)}`,
       failedContainer: logOf(target),
     };
   const probe = status.started ? "readinessProbe" : "startupProbe";

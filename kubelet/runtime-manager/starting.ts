@@ -57,10 +57,10 @@ function ensureImage(
   return false;
 }
 
-/** Starts the postStart hook, if the container has one. A placeholder runs no hooks. */
+/** Starts the postStart hook, if the container has one. A placeholder or a held container runs no hooks. */
 function runPostStart({ podRecord, runner, now }: RuntimeView, container: ContainerRecord, isRepeated: boolean): void {
   const handler = container.spec.lifecycle?.postStart;
-  if (!handler || !runner || !container.program?.runsCommand) return;
+  if (!handler || !runner || !container.program?.runsCommand || container.standIn?.hold) return;
   if (handler.sleep) {
     // The sleep has no effect that would need to be repeated.
     if (!isRepeated) container.postStart = { endsAt: now + secondsToMs(handler.sleep.seconds ?? 0), isRepeated };

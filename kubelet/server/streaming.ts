@@ -9,6 +9,7 @@ import type { Pod } from "../../client/api.js";
 import type { Containers, ProcessSession, ProcessStreams, WindowSize } from "../../simulation/container/index.js";
 import type { ContainerAccess } from "../containers/container-access.js";
 import type { ContainerLogs, LogChunks } from "../logs/index.js";
+import { HeldContainerError } from "../pod/hold.js";
 import { execID, networkNamespacePath, sandboxID } from "../pod/identity.js";
 import { REAL_PROCESS_WAIT_MS } from "../pod/real-time.js";
 import { execErrorMessage, RuntimeExecError } from "../pod/runtime-errors.js";
@@ -59,7 +60,7 @@ const failedExecution = (code: number, refusal: string): ProcessSession & { read
 });
 
 export function createStreamingRuntime({ containerAccess, logs, containers, pod: getPod, now }: ServingOptions) {
-  const requireRunningContainer = async ({ uid, container: name }: ContainerKey) => {
+  const requireRunningContainer = async ({ uid, pod, container: name }: ContainerKey) => {
     const deadline = performance.now() + REAL_PROCESS_WAIT_MS.resume;
     const mayResume = (): boolean => !!containerAccess.realRunOf(uid, name) && !containerAccess.hasResumed(uid);
     let container = await containerAccess.container(uid, name);
@@ -68,6 +69,8 @@ export function createStreamingRuntime({ containerAccess, logs, containers, pod:
       container = await containerAccess.container(uid, name);
     }
     if (!container) throw new ContainerNotFoundError(`container not found ("${name}")`);
+    const hold = containerAccess.standInOf(uid, name)?.hold;
+    if (hold) throw new HeldContainerError({ pod, container: name, hold });
     const realRun = containerAccess.realRunOf(uid, name);
     if (realRun) realRun.hasClients = true;
     return container;

@@ -31,6 +31,7 @@ func Start(t testing.TB, args ...string) *Cluster {
 	t.Cleanup(server.stop)
 	cluster := newCluster(t, server.access)
 	t.Cleanup(cluster.wire.printAssumptions)
+	t.Cleanup(cluster.wire.printNotices)
 	// Start recording requests. Forks do this automatically.
 	cluster.ask(http.MethodPost, "requests/recorded", nil)
 	if cluster.DNS == "" {
@@ -116,6 +117,7 @@ func fork(t testing.TB, origin *wire, query url.Values) *Cluster {
 	}
 	t.Cleanup(func() {
 		origin.endFork(made.ID)
+		origin.printNotices()
 		origin.printAssumptions()
 	})
 	return newCluster(t, made)

@@ -88,6 +88,9 @@ func start(args []string) (server, error) {
 			if err == nil && access.Token == "" {
 				access.Token, err = fetchToken(access)
 			}
+			started := wireTo(access)
+			defer started.close()
+			started.printNotices()
 			return server{access, stop}, err
 		}
 		select {

@@ -108,6 +108,16 @@ func (w *wire) printAssumptions() {
 	}
 }
 
+// printNotices prints what mockube has said about local programs since the last call.
+func (w *wire) printNotices() {
+	var pending struct{ Notices []string }
+	// Ignore errors: the cluster may have stopped.
+	_ = w.ask(http.MethodPost, "/mockube/notices", nil, nil, &pending)
+	for _, notice := range pending.Notices {
+		fmt.Fprintln(os.Stderr, "mockube:", notice)
+	}
+}
+
 func (w *wire) endFork(id string) {
 	// Ignore errors: if the origin has stopped, so has the fork.
 	_ = w.ask(http.MethodDelete, "/mockube/forks", url.Values{"id": {id}}, nil, nil)

@@ -32,7 +32,8 @@ export function listPrograms(name: string, folders: string | readonly string[]):
 }
 
 /** Returns the path of a program in these folders. */
-export const findProgram = (name: string, folders: string): string | undefined => listPrograms(name, folders)[0];
+export const findProgram = (name: string, folders: string | readonly string[]): string | undefined =>
+  listPrograms(name, folders)[0];
 
 const foldersOfChosen = new Set<string>();
 const foldersOfRejected = new Set<string>();

@@ -49,6 +49,10 @@ export function referencedPorts(container: Container): number[] {
   return [...new Set(allPorts)];
 }
 
+/** A Job often declares the ports of the server whose template it shares, and never opens them unless it is probed there. */
+export const needsItsPorts = ({ container, config }: RunContainerState): boolean =>
+  !config.isExpectedToExit || referencedPorts({ ...container, ports: [] }).length > 0;
+
 /** Whether the simulated image has a program of this name. */
 const hasProgram = ({ env, files }: Process, name: string): boolean =>
   (env.get("PATH") ?? DEFAULT_PATH)
@@ -61,7 +65,8 @@ const hasProgram = ({ env, files }: Process, name: string): boolean =>
 export const listPrograms = ({ env, files }: Process): string[] =>
   (env.get("PATH") ?? DEFAULT_PATH).split(":").flatMap((folder) => tryCall(() => files.names(folder)) ?? []);
 
-function toRunImage({ pod, container, config, process }: RunContainerState, image: StandInImage): RunImage {
+function toRunImage(state: RunContainerState, image: StandInImage): RunImage {
+  const { pod, container, config, process } = state;
   const { files } = process;
   const { uid, gid } = files.user;
   const name = readUsers(files).find(({ id }) => id === uid)?.name ?? `user${uid}`;
@@ -82,6 +87,7 @@ function toRunImage({ pod, container, config, process }: RunContainerState, imag
     stopSignal: `SIG${image.stopSignal}`,
     terminationMessagePath: posix.resolve("/", config.terminationMessagePath ?? "/dev/termination-log"),
     hasStdin: container.stdin === true,
+    needsItsPorts: needsItsPorts(state),
   };
 }
 

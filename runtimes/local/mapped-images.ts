@@ -1,13 +1,17 @@
 /** A cluster's image mappings, from its options and from `mockube run --image`, and the containers that they serve. */
 
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
-import type { Pod } from "../../client/api.js";
+import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
 import { resolveImage } from "../../kubelet/pod/identity.js";
-import { LAUNCHER_PREFIX, type MappingSummary, type StandIn } from "../../simulation/container/index.js";
-import { findImageName } from "../../simulation/modules/names.js";
-import { type RunContainerState, referencedPorts, type StartedProgram } from "./container.js";
-import { HELD_CONTAINER } from "./held-container.js";
+import {
+  type ImageHold,
+  LAUNCHER_PREFIX,
+  type MappingSummary,
+  type StandIn,
+} from "../../simulation/container/index.js";
+import { needsItsPorts, type RunContainerState, referencedPorts, type StartedProgram } from "./container.js";
+import { holdContainer } from "./held-container.js";
 import type { Launchers } from "./launchers.js";
 import { LauncherLink } from "./link.js";
 import { findMapping, type ImageMapping } from "./mapping.js";
@@ -22,8 +26,8 @@ const MAX_PROCESSES = 50;
 
 /** What the cluster knows about a mapping. The cluster only displays the command, and the launcher runs it. */
 export interface AttachedMapping extends MappingSummary, Pick<ImageMapping, "ports"> {
-  /** Whether a fork starts processes of its own. */
-  readonly isForked: boolean;
+  /** Where it comes from: the `run` option, or `mockube run --image`. */
+  readonly source: "option" | "command";
 }
 
 interface MappedImage extends AttachedMapping {
@@ -40,17 +44,26 @@ const summarize = ({ image, command, network, isServer }: AttachedMapping): Mapp
   ...(isServer && { isServer }),
 });
 
-/** The ports of this machine that a container declares. */
-const hostPortsOf = ({ network, ports }: AttachedMapping, container: Container): number[] =>
-  network === "pod" ? [] : referencedPorts(container).map((port) => ports?.[port] ?? port);
+/** The ports of this machine that a container needs for itself. */
+const hostPortsOf = ({ network, ports }: AttachedMapping, state: RunContainerState): number[] =>
+  network === "host" && needsItsPorts(state)
+    ? referencedPorts(state.container).map((port) => ports?.[port] ?? port)
+    : [];
+
+/** Returns undefined if a fork starts processes of its own. */
+function holdInFork({ image, source, network }: AttachedMapping): ImageHold | undefined {
+  if (source === "command") return { image, cause: "forkOfRunCommand" };
+  // A fork's process would need the ports of its origin's.
+  return network === "host" ? { image, cause: "forkOfHostNetwork" } : undefined;
+}
 
 export class MappedImages {
   private readonly images = new Map<string, MappedImage>();
   /** The ports on which real containers listen, by the UID of their pod. */
   private readonly realPorts = new Map<string, readonly number[]>();
   private clusterPorts: ClusterPorts | undefined;
-  /** The names of the images whose containers do not start unless a mapping serves them. */
-  held: readonly string[] = [];
+  /** The images whose containers do not start, unless a mapping of the same name serves them. By name. */
+  private readonly holds = new Map<string, ImageHold>();
 
   constructor(
     private readonly informers: () => Informers,
@@ -65,6 +78,32 @@ export class MappedImages {
 
   list(): MappingSummary[] {
     return [...this.images.values()].map(summarize);
+  }
+
+  hold(holds: readonly ImageHold[]): void {
+    for (const hold of holds) this.holds.set(hold.image, hold);
+  }
+
+  /** Whether a hold has exactly this name. */
+  isHeld(name: string): boolean {
+    return this.holds.has(name);
+  }
+
+  listHolds(): ImageHold[] {
+    return [...this.holds.values()];
+  }
+
+  /** The holds that a fork has in addition to this cluster's. */
+  listForkHolds(): ImageHold[] {
+    return this.launchers.flatMap((mapped) => holdInFork(mapped) ?? []);
+  }
+
+  get hasHolds(): boolean {
+    return this.holds.size > 0;
+  }
+
+  get isEmpty(): boolean {
+    return this.images.size === 0 && this.holds.size === 0;
   }
 
   /** The images of the mappings that have served no container. */
@@ -102,24 +141,43 @@ export class MappedImages {
     return this.clusterPorts;
   }
 
-  private find(image: string): MappedImage | undefined {
-    if (this.images.size === 0) return undefined;
-    return findMapping(resolveImage(image).reference, (name) => {
+  /** Holds compete with mappings for an image, so that a less specific mapping never runs in place of a held one. */
+  private find(image = ""): MappedImage | ImageHold | undefined {
+    if (this.isEmpty) return undefined;
+    return findMapping<MappedImage | ImageHold>(resolveImage(image).reference, (name) => {
       const mapped = this.images.get(name);
-      return mapped?.link.isDetaching ? undefined : mapped;
+      return mapped && !mapped.link.isDetaching ? mapped : this.holds.get(name);
     });
   }
 
-  private isHeld(image: string): boolean {
-    if (this.held.length === 0) return false;
-    return findImageName(resolveImage(image).reference, (name) => this.held.includes(name)) !== undefined;
+  readonly isMapped = (image: string): boolean => this.find(image) !== undefined;
+
+  readonly findHold = ({ image }: Container): ImageHold | undefined => {
+    const found = this.find(image);
+    return found && "cause" in found ? found : undefined;
+  };
+
+  /**
+   * Whether a port of the pod is meant for a mapped container: that container names it, or a Service leads to it and no
+   * other container names it.
+   */
+  reservesPort(findPod: () => { namespace: string; name: string } | undefined, port: number): boolean {
+    // The search takes as long as the cluster has pods.
+    const found = this.isEmpty ? undefined : findPod();
+    const pod = found && this.informers().informer<Pod>(PODS).get(found.namespace, found.name);
+    if (!pod) return false;
+    const isMapped = ({ image = "" }: Container): boolean => this.isMapped(image);
+    const sidecars = pod.spec.initContainers?.filter(({ restartPolicy }) => restartPolicy === "Always") ?? [];
+    const containers = [...sidecars, ...pod.spec.containers];
+    const naming = containers.filter((container) => referencedPorts(container).includes(port));
+    if (naming.length > 0) return naming.some(isMapped);
+    return containers.some(isMapped) && serviceTargetPorts(this.informers(), pod).includes(port);
   }
 
-  readonly isMapped = (image: string): boolean => this.find(image) !== undefined || this.isHeld(image);
-
   standInFor(pod: Pod, container: Container): StandIn | undefined {
-    const mapped = this.find(container.image ?? "");
-    if (!mapped) return this.isHeld(container.image ?? "") ? HELD_CONTAINER : undefined;
+    const mapped = this.find(container.image);
+    if (!mapped) return undefined;
+    if ("cause" in mapped) return holdContainer(mapped);
     const onStarted = (started: StartedProgram): void => void Object.assign(standIn, started);
     const standIn: StandIn = (config, image) => (process) => {
       const podFolder = this.podFolder(pod.metadata.uid ?? "");
@@ -139,7 +197,7 @@ export class MappedImages {
     const workload = mapped.network === "pod" ? undefined : sharingWorkload(state);
     const key = [pod.metadata.namespace, workload ?? pod.metadata.uid, container.name].join("/");
     const existing = mapped.processes.get(key);
-    const error = existing ? checkSharedClaims(state, existing.members) : this.checkNewProcess(mapped, container);
+    const error = existing ? checkSharedClaims(state, existing.members) : this.checkNewProcess(mapped, state);
     if (error) {
       config.onLaunched?.(error);
       return 1;
@@ -160,14 +218,14 @@ export class MappedImages {
   }
 
   /** Returns an error message if no further process can start. The launcher checks for other programs' ports. */
-  private checkNewProcess(mapped: MappedImage, container: Container): string | undefined {
+  private checkNewProcess(mapped: MappedImage, state: RunContainerState): string | undefined {
     if (mapped.link.isClosed || mapped.link.isDetaching) return "the command has ended";
     if (this.allProcesses().length >= MAX_PROCESSES)
       return `this cluster already runs ${MAX_PROCESSES} local processes, which is the limit`;
-    const wanted = hostPortsOf(mapped, container);
+    const wanted = hostPortsOf(mapped, state);
     for (const other of this.images.values()) {
       for (const member of [...other.processes.values()].flatMap(({ members }) => [...members])) {
-        const port = hostPortsOf(other, member.container).find((taken) => wanted.includes(taken));
+        const port = hostPortsOf(other, member).find((taken) => wanted.includes(taken));
         if (port) return `port ${port} of this machine belongs to pod ${member.config.pod}. Use the pod's network`;
       }
     }
@@ -223,10 +281,5 @@ export class MappedImages {
 
   get hasProcesses(): boolean {
     return this.launchers.some(({ link }) => link.processCount > 0);
-  }
-
-  /** The images whose containers are simulated in a fork. */
-  listUnforked(): string[] {
-    return this.launchers.flatMap(({ image, isForked }) => (isForked ? [] : image));
   }
 }

@@ -14,7 +14,10 @@ export interface ImageMapping {
    * Valkey, MySQL, MariaDB or MongoDB runs this machine's server, on the pod's network.
    */
   readonly command?: readonly string[];
-  /** With `pod`, each container has a process with its pod's address (Linux only). Default: `host`, if there is a `command`. */
+  /**
+   * With `pod`, each container has a process with its pod's address (Linux only). With `host`, replicas share a process
+   * whose `localhost` is this machine, and forks cannot run it. Default: `pod`, or `host` if `mounts` is false.
+   */
   readonly network?: "host" | "pod";
   /**
    * The folder in which `command` is resolved and runs. Default: the config file's folder, or else the current folder.
@@ -36,10 +39,23 @@ export interface ImageMapping {
 
 export const CWD_ACCESS_MODES = ["private", "read", "write"] as const;
 
-export const summarizeMapping = ({ image, command, network = "host" }: ImageMapping): MappingSummary =>
-  command
-    ? { image, command, network }
-    : { image, command: serverOfMapping(image)?.programs.slice(0, 1) ?? [], network: "pod", isServer: true };
+type NetworkChoice = Pick<ImageMapping, "command" | "network" | "mounts">;
+
+/** The pod's network needs the pod's /etc/resolv.conf, which is a mount. */
+export const networkOf = ({ network, mounts }: NetworkChoice): MappingSummary["network"] =>
+  network ?? (mounts === false ? "host" : "pod");
+
+export const hasDefaultNetwork = ({ command, network, mounts }: NetworkChoice): boolean =>
+  command !== undefined && network === undefined && mounts !== false;
+
+export const describeDefaultNetwork = (images: readonly string[], copy: "replica" | "replica and fork"): string =>
+  `each ${copy} runs its own process for image ${images.join(" or ")}, on the pod's network. There, localhost is the pod: the program reaches this machine at host.mockube.internal, and a debugger reaches the program through kubectl port-forward. To choose a network and end this notice, set network (--network) to pod or host`;
+
+export function summarizeMapping(mapping: ImageMapping): MappingSummary {
+  const { image, command } = mapping;
+  if (command) return { image, command, network: networkOf(mapping) };
+  return { image, command: serverOfMapping(image)?.programs.slice(0, 1) ?? [], network: "pod", isServer: true };
+}
 
 export const describeMapping = ({ command, network }: MappingSummary): string =>
   `runs ${command.join(" ") || "a local program"} on the ${network}'s network`;
@@ -48,7 +64,7 @@ export const describeMapping = ({ command, network }: MappingSummary): string =>
  * Finds the mapping that serves an image. A server stands only for the official image: `bitnami/redis` reads other
  * variables, and would start without its password.
  */
-export function findMapping<T extends MappingSummary>(
+export function findMapping<T extends Pick<MappingSummary, "isServer">>(
   image: ImageReference,
   byName: (name: string) => T | undefined,
 ): T | undefined {

@@ -54,6 +54,8 @@ export interface RunImage {
   readonly stopSignal: NodeJS.Signals;
   readonly terminationMessagePath: string;
   readonly hasStdin: boolean;
+  /** Whether the container cannot start on the host's network if another program has one of its ports. */
+  readonly needsItsPorts: boolean;
 }
 
 /** The container that the process replaces. */

@@ -1,8 +1,12 @@
 /** Explains why a machine cannot run real images, and what to change. */
-import { existsSync } from "node:fs";
-import { readHead } from "../../host/files/read-head.js";
 import { UserError } from "../../host/user-error.js";
-import { APPARMOR_REMEDY, areUserNamespacesRestricted } from "../common/apparmor.js";
+import { APPARMOR_REMEDY } from "../common/apparmor.js";
+import {
+  ENABLE_NAMESPACES,
+  explainsFailure,
+  findRestriction,
+  type MachineRestriction,
+} from "../common/restrictions.js";
 import type { ImageTools } from "./host.js";
 
 const NAMESPACE_REMEDY =
@@ -75,23 +79,11 @@ const REMEDIES = {
   podman:
     "mockube runs in a Podman container. Run that as root, with --cap-add SYS_ADMIN --security-opt unmask=ALL, and without --network host",
   apparmor: `AppArmor restricts this, and ${APPARMOR_REMEDY}`,
-  disabled: "User namespaces are turned off. Run: sudo sysctl user.max_user_namespaces=15000",
+  disabled: `User namespaces are turned off. Run: ${ENABLE_NAMESPACES}`,
 } as const;
 
-type MachineRestriction = keyof typeof REMEDIES;
-
-function findRestriction(): MachineRestriction | undefined {
-  if (readHead("/proc/sys/user/max_user_namespaces", 1) === "0") return "disabled";
-  if (existsSync("/run/.containerenv")) return "podman";
-  if (existsSync("/.dockerenv")) return "docker";
-  return areUserNamespacesRestricted() ? "apparmor" : undefined;
-}
-
-const DENIAL = /not permitted|permission denied|read-only file system|must be superuser/i;
-
-/** Returns nothing for a failure that the restriction cannot cause, such as a missing kernel module. */
 const remedyFor = (cause: string, restriction: MachineRestriction | undefined): string | undefined =>
-  restriction && (restriction === "disabled" || DENIAL.test(cause)) ? REMEDIES[restriction] : undefined;
+  restriction && explainsFailure(restriction, cause) ? REMEDIES[restriction] : undefined;
 
 export function describeSetupFailure(
   step: SetupStep,

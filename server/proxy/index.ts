@@ -5,11 +5,13 @@
 import { escapePath } from "../../api/machinery/url.js";
 import type { PodCall } from "../streams/call.js";
 import { sendKubeletError } from "../streams/errors.js";
+import type { ServedAt } from "../transport/streaming-runtime.js";
 import { getUpgradeConnection } from "../transport/upgrade.js";
+import { portOf } from "./errors.js";
 import { createTransport } from "./exchange.js";
 import { forward } from "./forward.js";
-import { resolveProxyLocation } from "./location.js";
-import { normalizeProxyPath } from "./names.js";
+import { resolveProxyLocation, serviceUnavailable } from "./location.js";
+import { normalizeProxyPath, splitSchemeNamePort } from "./names.js";
 import { proxyUpgrade } from "./upgrade.js";
 
 /**
@@ -18,14 +20,22 @@ import { proxyUpgrade } from "./upgrade.js";
  */
 const PANIC = "This request caused apiserver to panic. Look in the logs for details.\n";
 
+function refuseUnserved({ streamingRuntime, namespace, name: id }: PodCall, servedAt: ServedAt): void {
+  const name = splitSchemeNamePort(id)?.name ?? "";
+  const reason = streamingRuntime.explainUnserved?.({ namespace, name, ...servedAt });
+  if (reason) throw serviceUnavailable(reason);
+}
+
 /**
  * Proxies a request to a pod, service or node. `subpath` is the path after `/proxy`. Throws ApiError only before the
  * response starts.
  */
 export async function serveProxy(call: PodCall, resource: string, subpath: string): Promise<void> {
   const { services, namespace, name, request, reply } = call;
+  if (resource === "services") refuseUnserved(call, { kind: "Service" });
   const location = resolveProxyLocation(services, resource, namespace, name);
   if (!/^\d*$/.test(location.port)) return sendKubeletError(call, 500, PANIC);
+  if (resource === "pods") refuseUnserved(call, { kind: "Pod", port: portOf(location) });
 
   const path = normalizeProxyPath(subpath);
   const transport = createTransport(call.streamingRuntime, location);

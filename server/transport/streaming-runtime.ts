@@ -58,10 +58,14 @@ export interface KubeletDialError {
   readonly message: string;
 }
 
+export type ServedAt = { readonly kind: "Service" } | { readonly kind: "Pod"; readonly port: number };
+
 /** Streaming operations on pods. Errors have the kubelet's message, and an HTTP `status` that defaults to 500. */
 export interface StreamingRuntime {
   /** Says why the API server cannot connect to a node's kubelet, if that is known without trying. */
   findKubeletError?(node: string): KubeletDialError | undefined;
+  /** Says why nothing will ever answer at a Service or at a pod's port, if that is known without trying. */
+  explainUnserved?(target: { readonly namespace: string; readonly name: string } & ServedAt): string | undefined;
   watchPower?(node: string): PowerWatch;
   /**
    * Opens a container's log, formatted for the client. With `follow`, the stream stays open until the container exits.

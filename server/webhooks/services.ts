@@ -31,7 +31,7 @@ export interface ServiceRouting {
    */
   readonly blocksExternalAddresses?: boolean;
   /** Returns the runtime that connects to running pods, or undefined if the cluster runs no pods. */
-  streamingRuntime?(): Pick<StreamingRuntime, "connect"> | undefined;
+  streamingRuntime?(): Pick<StreamingRuntime, "connect" | "explainUnserved"> | undefined;
 }
 
 /**
@@ -102,6 +102,9 @@ export function createServiceResolver(
     if (isExternal && blocksExternalAddresses) throw networkUnreachableError(host, port);
     if (isExternal) return { host, port };
 
+    const podRuntime = streamingRuntime?.();
+    const unserved = podRuntime?.explainUnserved?.({ kind: "Service", namespace, name });
+    if (unserved) throw new GoDialError(`${dialErrorMessage("ECONNREFUSED", host, port)}: ${unserved}`);
     if (!hasReadyEndpoint(store, namespace, name)) throw new GoDialError(dialErrorMessage("ECONNREFUSED", host, port));
     const noBackendError = (): Error => {
       const refusedMessage = dialErrorMessage("ECONNREFUSED", host, port);
@@ -109,7 +112,6 @@ export function createServiceResolver(
         ? new GoDialError(refusedMessage)
         : new SimulatedServiceError(refusedMessage, simulatedWarning(`${name}.${namespace}`));
     };
-    const podRuntime = streamingRuntime?.();
     if (!podRuntime) throw noBackendError();
     return { host, port, connect: () => connectToPod(podRuntime, host, port, noBackendError) };
   };

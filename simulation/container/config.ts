@@ -188,8 +188,8 @@ export interface StandIn {
   commandLine?: readonly string[];
   /** The release of the machine's server, if the image's tag names another one. */
   otherRelease?: string | undefined;
-  /** Set if no process will start, because a kept cluster lacks its mapping. */
-  readonly isHeld?: boolean;
+  /** Set if no process will start. */
+  readonly hold?: ImageHold;
   /** False while the process is known to have no TCP port. */
   mayListen?(): boolean;
 }
@@ -212,6 +212,14 @@ export interface MappingSummary {
   /** Set if the mapping has no command, and runs this machine's server with the image's entry point. */
   readonly isServer?: true;
 }
+
+/** A mapped image whose program cannot run in this cluster. Nothing else starts in its containers. */
+export type ImageHold = Pick<MappingSummary, "image" | "isServer"> &
+  (
+    | { readonly cause: "keptWithoutMapping" | "forkOfHostNetwork" | "forkOfRunCommand" }
+    /** `problem` has the machine's error and its remedy. */
+    | { readonly cause: "noPodNetwork"; readonly problem: string }
+  );
 
 /** The prefix of mockube's messages about a mapped image's process, in the container's status and log. */
 export const LAUNCHER_PREFIX = "mockube run: ";

@@ -8,6 +8,8 @@ import { UserError } from "../../host/user-error.js";
 import { pipeBothWays } from "../../runtimes/common/pipe.js";
 import type { RunSettings } from "../../runtimes/local/launcher/description.js";
 import { type LaunchObserver, ProcessLauncher } from "../../runtimes/local/launcher/index.js";
+import { tryPodNetwork } from "../../runtimes/local/launcher/trial.js";
+import { describeDefaultNetwork, hasDefaultNetwork, networkOf } from "../../runtimes/local/mapping.js";
 import { exchangeMessages, type FromProcess, type ToProcess } from "../../runtimes/local/messages.js";
 import { resolveProgram } from "../../runtimes/local/resolve-program.js";
 import { type OpenConnection, upgradeConnector } from "./connection.js";
@@ -98,11 +100,16 @@ class RemoteLauncher {
   }
 }
 
-/** Reports a mistake in the command before any pod is affected. */
-function checkOptions({ network, mounts, command }: RunCommandOptions): void {
+/** Reports a mistake in the command, or a machine that cannot run it, before any pod is affected. */
+async function checkOptions({ network, mounts, command }: RunCommandOptions): Promise<void> {
   if (network === "pod" && !mounts)
     throw new UserError("--network pod needs the pod's /etc/resolv.conf, so it does not work with --no-mounts");
   resolveProgram(command, process.cwd());
+  const refusal = network === "pod" ? await tryPodNetwork() : undefined;
+  if (refusal)
+    throw new UserError(
+      `this machine cannot give the program the pod's network: ${refusal.withRemedies({ hasCommand: true })}`,
+    );
 }
 
 /** Only a cluster of `mockube up` reports its ports. */
@@ -125,7 +132,7 @@ export async function runWorkload(
     throw new UserError(
       `specify the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`,
     );
-  checkOptions(options);
+  await checkOptions(options);
 
   const api = await connect(kubeconfig);
   const namespace = options.namespace || api.namespace;
@@ -180,11 +187,12 @@ export async function runImage(
   image: string,
   options: RunCommandOptions,
 ): Promise<number> {
-  const { network, ports, warn } = options;
-  checkOptions(options);
+  const { ports, warn } = options;
+  const network = networkOf(options);
+  await checkOptions({ ...options, network });
   const open = upgradeConnector((await connect(kubeconfig)).access);
   const socket = await open("run/image", { image, program: options.command[0], network, ports: JSON.stringify(ports) });
-  const settings: RunCommandOptions = { ...options, findServiceAt: (port) => findServiceAt(kubeconfig, port) };
+  const settings: RunCommandOptions = { ...options, network, findServiceAt: (port) => findServiceAt(kubeconfig, port) };
   const run = new RemoteLauncher(socket, open, settings, {
     onStart: ({ pod, image }) => warn(`container ${image?.container} of pod ${image?.namespace}/${pod} has started`),
     onOutput() {},
@@ -200,6 +208,7 @@ export async function runImage(
       run.send({ type: "detach" });
       void run.launcher.killAll().then(() => run.finish(0));
     });
+  if (hasDefaultNetwork(options)) warn(describeDefaultNetwork([image], "replica"));
   options.print(
     `Containers with image ${image} that start from now on run ${options.command[0]}. Press Ctrl-C to stop`,
   );

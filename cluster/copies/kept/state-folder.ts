@@ -77,7 +77,11 @@ export async function saveAsStateFolder(plane: ControlPlane, folder: string): Pr
   recordEnvironment(folder, config.environment);
   recordRealImages(folder, config.options.realImages);
   const images = plane.components.pods?.mappedImages;
-  recordMappedImages(folder, [...(images?.list() ?? []).map(({ image }) => image), ...(images?.held ?? [])]);
+  const mapped = images ? [...images.list(), ...images.listHolds()] : [];
+  recordMappedImages(
+    folder,
+    mapped.map(({ image }) => image),
+  );
   writeClusterDomain(folder, config.clusterDomain);
   writeVersionFile(folder, config.release);
   // The tokens and certificates in the cluster's objects stay valid.
@@ -86,6 +90,6 @@ export async function saveAsStateFolder(plane: ControlPlane, folder: string): Pr
   const configFile = path.join(folder, "mockube.yaml");
   await writeFileAtomic(configFile, `${JSON.stringify(flags, undefined, 2)}\n`);
   // The command of `mockube run --image` has come in a request, so it must never become an option.
-  const mappings = config.options.run.filter(({ image }) => images?.has(image));
+  const mappings = images ? config.options.run : [];
   return { plain: configFile, withPrograms: await saveProgramsConfig(folder, mappings, flags) };
 }

@@ -1,4 +1,5 @@
 import { Readable } from "node:stream";
+import { HeldContainerError } from "../../../kubelet/pod/hold.js";
 import { ContainerNotFoundError } from "../../../kubelet/server/streaming.js";
 import { badRequest } from "../../../server/errors.js";
 import { isRunning } from "../../../server/streams/containers.js";
@@ -64,6 +65,7 @@ export const createExecCall = (context: CallContext): Exec =>
     const streams = { stdin, stdout: stdout.stream, stderr: stderr.stream };
     const terminalSize = undefined;
     const session = await context.streamingRuntime.exec(target, command, streams, terminalSize).catch((error) => {
+      if (error instanceof HeldContainerError) throw badRequest(error.message);
       // The status is out of date if the container has just exited, or if its node is gone.
       throw error instanceof ContainerNotFoundError ? notRunning() : error;
     });

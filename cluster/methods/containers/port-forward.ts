@@ -71,6 +71,13 @@ export const createPortForwardCall =
         throw badRequest(`unable to forward port because pod ${name} is not running. Current status=${status?.phase}`);
       const portNumber = typeof podPort === "number" ? podPort : findNamedPort(pod, podPort);
       if (portNumber === undefined) throw badRequest(`pod ${name} has no port named ${podPort}`);
+      const unserved = streamingRuntime.explainUnserved?.({
+        kind: "Pod",
+        namespace: target.namespace,
+        name,
+        port: portNumber,
+      });
+      if (unserved) throw badRequest(`unable to forward port: ${unserved}`);
       return {
         podRef: { namespace: target.namespace, pod: name, uid },
         portNumber,

@@ -4,6 +4,7 @@ import type { AdviceReader } from "../../../client/explanations/usage.js";
 import type { Client, Informers } from "../../../client/index.js";
 import type { CheckContext } from "../../../diagnosis/context.js";
 import type { ExplainOptions, Explanation } from "../../../diagnosis/why/index.js";
+import type { HeldPods } from "../../../runtimes/local/held-pods.js";
 import type { AuditEvent } from "../../../server/audit/policy.js";
 import type { StreamingRuntime } from "../../../server/transport/streaming-runtime.js";
 import type { ObjectTarget } from "../../arguments/targets.js";
@@ -47,6 +48,8 @@ export interface CallContext
   readonly streamingRuntime: StreamingRuntime | undefined;
   /** Whether a container of the pod with this UID is a process of `mockube run`. */
   runsLocalProcess(uid: string): boolean;
+  /** Finds the containers whose local program cannot run. Undefined if no kubelet runs. */
+  readonly heldPods: HeldPods | undefined;
   /** Whether the process of any mapped image runs. */
   hasMappedProcesses(): boolean;
   /** Whether a container may get further in real time, although the cluster is idle. */

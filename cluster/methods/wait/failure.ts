@@ -83,7 +83,8 @@ export const describePendingWait = (goal: WaitGoal): string =>
 export async function describeWaitFailure(context: CallContext, goal: WaitGoal, waitedMs?: number): Promise<string> {
   const seconds = `${(waitedMs ?? 0) / 1000} s`;
   const timeSuffix = waitedMs === undefined ? " and will not be" : ` after ${seconds}`;
-  const failure = goal.state ? `is not ${goal.state}${timeSuffix}` : `did not satisfy the predicate within ${seconds}`;
+  const predicateFailure = `did not satisfy the predicate${waitedMs === undefined ? "" : ` within ${seconds}`}`;
+  const failure = goal.state ? `is not ${goal.state}${timeSuffix}` : predicateFailure;
   const target = findUnsatisfiedObject(goal)?.target ?? namedTarget(goal);
   const summary = summarize(goal, failure, timeSuffix, await findPermanentBlocker(context, goal));
   if (target) return summary + (await explainTarget(context, target));

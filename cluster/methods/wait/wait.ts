@@ -29,6 +29,7 @@ import type { CallContext } from "../context/call-context.js";
 import { resolveSelection, type SelectorInput, selectedObjects } from "../context/selection.js";
 import { WaitClock } from "./clock.js";
 import { describePendingWait, describeWaitFailure, findPermanentBlocker, type WaitGoal } from "./failure.js";
+import { failingIfHeld } from "./held.js";
 import { createLocalReadyCheck, isLocalReadyState } from "./local-ready.js";
 import { type AsyncWaitCheck, type CheckedObject, isPromise, trackDeletion, trackState } from "./progress.js";
 
@@ -144,7 +145,7 @@ function createGoal(
   const check = typeof until === "function" ? checkFromPredicate(until) : checkFromState(`${until}`);
   const progress = isDeletion
     ? trackDeletion(selectedObjects(context, selection))
-    : trackState(selection.selects, check, count);
+    : trackState(selection.selects, failingIfHeld(check, context.heldPods, selection.kind, state), count);
   return { selection, state, count, progress };
 }
 

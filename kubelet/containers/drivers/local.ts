@@ -41,6 +41,7 @@ export class LocalDriver extends ProcessDriver {
   }
 
   override findFirstStart(): FirstStart | undefined {
+    if (this.standIn.hold) return undefined;
     return super.findFirstStart(this.standIn.mapping?.isServer);
   }
 

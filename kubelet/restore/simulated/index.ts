@@ -153,6 +153,8 @@ export class SimulatedRestore {
     for (const before of pod.before.containers) {
       const container = podRecord.containers.find(({ spec }) => spec.name === before.name);
       if (!container?.program || container.program.isSimulated === before.wasExternal) continue;
+      // It will never start.
+      if (container.standIn?.hold) continue;
       // These are about to be killed.
       if (container.failedProbe || hasNewImage(podSpec, container)) continue;
       pod.awaited.push({ container, before, id: container.id });

@@ -36,3 +36,12 @@ def test_follows_the_session_once(pytester, args):
 def test_is_printed_without_pytest(pytester):
     script = pytester.makepyfile(CHECK + "import pytest_mockube\ncheck(pytest_mockube.start())")
     assert LINE in pytester.run(sys.executable, script).stderr.str()
+
+
+def test_a_notice_about_a_mapping_is_printed_at_the_start(pytester):
+    pytester.makefile(".yaml", mapping="run: [{ image: example.com/shop, command: [sh] }]")
+    script = pytester.makepyfile("import sys, pytest_mockube\npytest_mockube.start(['--config', 'mapping.yaml'])\nsys.exit('started')")
+    # The notice says that the program has the pod's network, or why this machine cannot provide it.
+    notice, last = pytester.run(sys.executable, script).stderr.lines
+    assert "image example.com/shop" in notice
+    assert last == "started"

@@ -42,30 +42,34 @@ export function planCommand(
     : { source: "mapping", args: rest };
 }
 
-/**
- * Whether a plan runs only code that the user chose with `usersCommand`, and so may work on the user's files.
- * `namesOtherScript` judges the arguments with which a shell starts the user's program.
- */
+/** What only the machine's files can tell about the arguments of the user's program. */
+export interface ArgumentChecks {
+  namesProgram(args: readonly string[]): boolean;
+  namesOtherScript(args: readonly string[]): boolean;
+}
+
+/** Whether a plan runs only code that the user chose with `usersCommand`, and so may work on the user's files. */
 export function isUsersCommand(
   plan: CommandPlan,
   usersCommand: readonly string[],
   { mounts, image, env }: Pick<RunContainer, "mounts" | "image" | "env">,
-  namesOtherScript: (args: readonly string[]) => boolean = () => false,
+  { namesProgram, namesOtherScript }: ArgumentChecks,
 ): boolean {
   const isInVolume = (file: string): boolean => isMounted(mounts, path.posix.resolve(image?.workingDir ?? "/", file));
   const sources = { isInVolume, hasStdin: image?.hasStdin ?? false };
-  if (plan.source === "mapping") return !suppliesCode(usersCommand, plan.args, sources);
+  if (plan.source === "mapping") return !suppliesCode(usersCommand, plan.args, sources) && !namesProgram(plan.args);
   if (plan.source === "volume" || !SHELL.test(plan.program)) return false;
 
   const [program, ...args] = findSingleCommand(plan.program, plan.args, env) ?? [];
   if (program === undefined || (program.includes("/") && isInVolume(program))) return false;
   if (path.posix.basename(program) !== path.basename(usersCommand[0]) || namesOtherScript(args)) return false;
+  const repeatsUsersCommand = usersCommand.slice(1).every((word, i) => word === args[i]);
+  const added = args.slice(usersCommand.length - 1);
   // With a wrapper such as `env` as the program, the script's arguments could be any command.
   if (WRAPPER.test(path.posix.basename(program))) {
-    const repeatsUsersCommand = usersCommand.slice(1).every((word, i) => word === args[i]);
-    return repeatsUsersCommand && !suppliesCode(usersCommand, args.slice(usersCommand.length - 1), sources);
+    return repeatsUsersCommand && !suppliesCode(usersCommand, added, sources) && !namesProgram(added);
   }
-  return !suppliesCode([program], args, sources);
+  return !suppliesCode([program], args, sources) && !namesProgram(repeatsUsersCommand ? added : args);
 }
 
 /** Prepares the user's command for reports, which often end up in CI logs, by hiding what may be a password. */

@@ -8,7 +8,7 @@ import { UserError } from "../../../host/user-error.js";
 import { refuseCrlfScript } from "../../common/files.js";
 import { findProgram } from "../../common/tools.js";
 import { DATA_VARIABLES, type RunImage, type ShownCommand } from "../messages.js";
-import { isUsersCommand, maskUsersCommand, planCommand } from "./command.js";
+import { type ArgumentChecks, isUsersCommand, maskUsersCommand, planCommand } from "./command.js";
 import type { LocalDescription, LocalStart } from "./description.js";
 import { hidePaths, listHiddenPaths, withoutDatabaseVariables } from "./machine-databases.js";
 import {
@@ -18,6 +18,7 @@ import {
   viewForManifestCommand,
   viewForUsersCommand,
 } from "./machine-view.js";
+import { namesProgram } from "./named-program.js";
 import { findNamedScript } from "./own-script.js";
 import { describePodContext, isInVolume, rewriteVolumePaths, volumeFile } from "./pod-context.js";
 import { describePrivateFiles } from "./private-files.js";
@@ -87,10 +88,12 @@ function chooseCommand(start: LocalStart, image: RunImage): ChosenCommand {
     settings.args === false ? { ...container, command: [], args: [] } : container,
   );
   const args = plan.args.map((word) => rewriteVolumePaths(start, word, { mayBeScript: true }));
-  const namesOtherScript = (words: readonly string[]): boolean =>
-    (findNamedScript(start, image, words)?.place ?? "mapping") !== "mapping";
+  const checks: ArgumentChecks = {
+    namesProgram: (words) => namesProgram(start, image, words),
+    namesOtherScript: (words) => (findNamedScript(start, image, words)?.place ?? "mapping") !== "mapping",
+  };
   const viewFor = (program: string): MappedView =>
-    isUsersCommand(plan, start.argv, container, namesOtherScript)
+    isUsersCommand(plan, start.argv, container, checks)
       ? viewForMappedCommand(start, image)
       : viewWithoutDatabases(start, image, program);
   if (plan.source === "mapping") {
@@ -150,7 +153,6 @@ function describeCommand(start: LocalStart, image: RunImage, { argv, view, shown
     mounts: parts.flatMap(({ mounts }) => mounts),
     machineAccess: view.machineAccess,
     isolatesProcesses: true,
-    needsFreePorts: true,
     isManifestCommand: view.isManifestCommand,
     keptFolders: view.keptFolders,
     notice: view.notice,

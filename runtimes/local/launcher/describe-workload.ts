@@ -2,6 +2,7 @@
 
 import path from "node:path";
 import { withoutGuardVariables } from "../../../client/kubeconfig/guards.js";
+import { UserError } from "../../../host/user-error.js";
 import type { LocalDescription, LocalStart } from "./description.js";
 import { suppliesCode } from "./interpreters.js";
 import {
@@ -11,6 +12,7 @@ import {
   viewForManifestCommand,
   viewForUsersCommand,
 } from "./machine-view.js";
+import { namesProgram } from "./named-program.js";
 import { argumentsOf } from "./plan.js";
 import { describePodContext, isInVolume, rewriteVolumePaths } from "./pod-context.js";
 
@@ -23,12 +25,17 @@ const NO_IMAGE_FOLDERS: ImageFolders = {
 };
 
 function chooseView(start: LocalStart, args: readonly string[]): MachineView {
-  const isManifestCode = suppliesCode(start.argv, args, {
-    isInVolume: (file) => path.posix.isAbsolute(file) && isInVolume(start, file),
+  const sources = {
+    isInVolume: (file: string) => path.posix.isAbsolute(file) && isInVolume(start, file),
     // The standard input is the user's terminal.
     hasStdin: false,
-  });
-  return isManifestCode && start.settings.cwdAccess !== "write"
+  };
+  const isManifestCommand = suppliesCode(start.argv, args, sources) || namesProgram(start, NO_IMAGE_FOLDERS, args);
+  if (isManifestCommand && start.settings.network === undefined)
+    throw new UserError(
+      "the container's arguments are a command or script, which would reach this machine's servers at localhost. To run it, choose --network pod or --network host. To run only your own command, pass --no-args",
+    );
+  return isManifestCommand && start.settings.cwdAccess !== "write"
     ? viewForManifestCommand(start, NO_IMAGE_FOLDERS, start.argv[0])
     : viewForUsersCommand(start, { wantsOwnTmp: false });
 }
@@ -51,7 +58,6 @@ export function describeWorkload(start: LocalStart): LocalDescription {
     mounts: [...view.mounts, ...pod.mounts],
     machineAccess: view.machineAccess,
     isolatesProcesses: false,
-    needsFreePorts: false,
     keptFolders: view.keptFolders,
     notice: view.notice,
   };

@@ -25,8 +25,6 @@ export interface LocalDescription extends ProcessDescription {
   readonly machineAccess: MountAccess;
   /** Whether the process gets its own PID and IPC namespaces. */
   readonly isolatesProcesses: boolean;
-  /** Whether the start fails if another program uses one of the process's ports. Otherwise there is only a warning. */
-  readonly needsFreePorts: boolean;
   /** The real paths of the user's folders whose new files must outlive the process. */
   readonly keptFolders?: readonly string[] | undefined;
   /** Set if the process has the private view of a manifest's command, which `kubectl exec` can therefore share. */

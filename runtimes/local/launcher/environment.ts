@@ -9,7 +9,6 @@ import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temp
 import { UserError } from "../../../host/user-error.js";
 import { createFiles, readTerminationMessage, refuseCrlfScript } from "../../common/files.js";
 import { readListeningPorts } from "../../common/tcp-sockets.js";
-import { findTools } from "../../common/tool-search.js";
 import { withIds } from "../../common/user-ids.js";
 import {
   linkMountedVolumes,
@@ -33,11 +32,11 @@ import { trackAddedFiles } from "./added-files.js";
 import { describeMapping } from "./describe-mapping.js";
 import { describeWorkload } from "./describe-workload.js";
 import type { LocalDescription, LocalStart, RunSettings } from "./description.js";
+import { reportDiscardedFiles } from "./discarded-files.js";
 import { createExecSites, type PreparedCommand, prepareCommand } from "./exec-site.js";
-import { forbiddenNamespacesError, type MountNamespaces, NoNamespacesError, openMountNamespaces } from "./mounts.js";
+import { findNamespaceTools, type MountNamespaces, NoNamespacesError, openMountNamespaces } from "./mounts.js";
 import { ownFileOnHost } from "./pod-context.js";
 import { type ClusterNetworkAccess, connectToMachine, openPodNetwork, type PodNetwork } from "./pod-network.js";
-import { MAX_LISTED_WRITES } from "./private-writes.js";
 import { type OutputHandler, startProcess, type UserProcess } from "./process.js";
 import { describeServer } from "./servers/describe.js";
 import { findServer, type InstalledServer } from "./servers/find.js";
@@ -69,19 +68,17 @@ async function connectLocally(port: number): Promise<Socket | undefined> {
  * Finds pod ports that another host program already listens on. Forwarding to them would make probes succeed against
  * the wrong program.
  */
-async function findAndReportTakenPorts(
-  { container: { ports }, settings }: LocalStart,
-  { needsFreePorts }: LocalDescription,
-): Promise<number[]> {
+async function findAndReportTakenPorts({ container: { ports, image }, settings }: LocalStart): Promise<number[]> {
   const hostPort = (port: number): number => settings.ports?.[port] ?? port;
   const sockets = await Promise.all(ports.map((port) => connectLocally(hostPort(port))));
   for (const socket of sockets) socket?.destroy();
   const taken = ports.filter((_, i) => sockets[i]);
+  if (image?.needsItsPorts === false) return taken;
   for (const port of taken) {
     const service = await settings.findServiceAt?.(hostPort(port));
     const problem = `port ${hostPort(port)} is in use on this machine${service ? `, where it leads to service ${service}` : ""}`;
     const remedy = service ? "Change that Service's port" : "Stop the program that has it";
-    if (needsFreePorts) throw new UserError(`${problem}. ${remedy}, or use the pod's network`);
+    if (image) throw new UserError(`${problem}. ${remedy}, or use the pod's network`);
     settings.warn(
       `${problem}. Use --network pod, or let the program listen on another port and pass --port ${port}=PORT`,
     );
@@ -89,32 +86,7 @@ async function findAndReportTakenPorts(
   return taken;
 }
 
-const PRIVATE_WRITES_POLL_MS = 1000;
 const MAX_STATUS_BYTES = 8192;
-
-/** Names the first changes that a process has made to its private view of the user's files. */
-function reportPrivateWrites(
-  { container, settings }: LocalStart,
-  { privateWrites }: MountNamespaces,
-  cleanup: ShutdownStack,
-): void {
-  let hasReported = false;
-  const report = (): void => {
-    const files = hasReported ? [] : privateWrites.list();
-    if (files.length === 0) return;
-    hasReported = true;
-    const list = files.join(", ") + (files.length === MAX_LISTED_WRITES ? ", …" : "");
-    settings.warn(
-      `a command of pod ${container.pod} wrote to ${list}. These changes are private, and end with its container. To keep them, write to a volume, or make it the mapping's own command`,
-    );
-  };
-  const timer = setInterval(report, PRIVATE_WRITES_POLL_MS).unref();
-  cleanup.add(() => {
-    clearInterval(timer);
-    report();
-    privateWrites.close();
-  });
-}
 
 async function openNamespaces(
   start: LocalStart,
@@ -124,26 +96,20 @@ async function openNamespaces(
 ): Promise<MountNamespaces & { readonly network?: PodNetwork }> {
   const { container, settings, folder } = start;
   const hasNetwork = settings.network === "pod";
-  const tools = await findTools(hasNetwork ? ["umount", "ip"] : ["umount"]);
-  if (typeof tools === "string")
-    throw new NoNamespacesError(
-      `namespaces need these programs from util-linux and iproute2, not from BusyBox: ${tools}`,
-    );
+  const tools = await findNamespaceTools({ hasNetwork });
   const namespaces = await openMountNamespaces(tools, folder, description, {
     hostname: hasNetwork ? container.hostname : undefined,
   });
   cleanup.add(trackAddedFiles(namespaces.root, description.keptFolders ?? [], settings.warn));
   cleanup.add(() => namespaces.close());
-  reportPrivateWrites(start, namespaces, cleanup);
+  cleanup.add(reportDiscardedFiles(start, namespaces.privateWrites));
   if (namespaces.readOnlyInstead.includes(settings.cwd))
     settings.warn(
       `${settings.cwd} is read-only for the commands of manifests, because this machine cannot mount an overlay on it`,
     );
   if (!hasNetwork) return namespaces;
 
-  const network = await openPodNetwork(tools, namespaces.holderPid, container, cluster, description).catch(
-    (error: NodeJS.ErrnoException) => Promise.reject(error.syscall ? error : forbiddenNamespacesError(error)),
-  );
+  const network = await openPodNetwork(tools, namespaces.holderPid, container, cluster, description);
   cleanup.add(() => network.close());
   return { ...namespaces, network };
 }
@@ -169,7 +135,7 @@ async function carryOut(
   (hasMounts ? linkMountedVolumes : linkVolumes)(ownFileOnHost(folder, "root"), volumes);
   const namespaces = hasMounts ? await openNamespaces(start, description, cluster, cleanup) : undefined;
   const network = namespaces?.network;
-  const taken = network ? [] : await findAndReportTakenPorts(start, description);
+  const taken = network ? [] : await findAndReportTakenPorts(start);
   if (notice) settings.warn(notice);
   const allowsCommands = namespaces && network && settings.args !== false;
   const findExecSite = allowsCommands ? createExecSites(start, { namespaces, description }, cleanup) : undefined;
@@ -208,7 +174,12 @@ async function carryOut(
       return mayForward ? connectLocally(port) : undefined;
     },
     async listeningPorts() {
-      if (network) return network.listeningPorts().then((ports) => (isStarting(description, namespaces) ? [] : ports));
+      if (network) {
+        const ports = await network.listeningPorts();
+        const mapped = Object.entries(settings.ports ?? {}).filter(([, port]) => ports.includes(port));
+        const podPorts = new Set([...ports, ...mapped.map(([podPort]) => Number(podPort))]);
+        return isStarting(description, namespaces) ? [] : [...podPorts];
+      }
       const open = await readListeningPorts();
       return container.ports.filter((port) => open.includes(settings.ports?.[port] ?? port));
     },
@@ -273,13 +244,16 @@ export async function prepareRunEnvironment(
 
   if (settings.mounts === false) return prepare({ hasMounts: false });
   try {
-    if (process.platform !== "linux") throw forbiddenNamespacesError(new Error("namespaces require Linux"));
+    // Describing the mounts reads folders that only Linux has.
+    if (process.platform !== "linux") throw new NoNamespacesError({ kind: "platform" });
     return await prepare({ hasMounts: true });
   } catch (error) {
     if (!(error instanceof NoNamespacesError)) throw error;
-    if (server) throw new UserError(`this machine's ${server.product} needs the pod's network: ${error.message}`);
-    if (settings.network === "pod") throw new UserError(`--network pod does not work here: ${error.message}`);
-    settings.warn(`the volumes are under $MOCKUBE_ROOT instead of their mount paths: ${error.message}`);
+    if (settings.network === "pod")
+      throw new UserError(
+        `this machine cannot give it the pod's network: ${error.withRemedies({ hasCommand: !server })}`,
+      );
+    settings.warn(`the volumes are under $MOCKUBE_ROOT, because this machine cannot mount them: ${error.message}`);
     return prepare({ hasMounts: false });
   }
 }

@@ -6,9 +6,12 @@ import type { PlannedMount } from "../../common/description.js";
 import HOLD_AS_INIT from "../../common/hold-as-init.sh" with { type: "text" };
 import { type NamespaceHolder, startNamespaceHolder } from "../../common/holder.js";
 import { resolveInContainer } from "../../common/resolve-path.js";
+import { findRestriction } from "../../common/restrictions.js";
+import { searchTools } from "../../common/tool-search.js";
 import type { NamespaceTools } from "../../common/tools.js";
 import type { LocalDescription } from "./description.js";
 import { MachinePaths } from "./machine-paths.js";
+import { describeCause, describeNetworkProblem, type NamespaceProblem } from "./network-problem.js";
 import { PrivateWrites } from "./private-writes.js";
 import { RootFolder } from "./root-folder.js";
 import SET_UP_MOUNTS from "./set-up-mounts.sh" with { type: "text" };
@@ -25,10 +28,36 @@ const LAYERS_FD = 9;
 const LAYER_PLACES = ["disk", "memory", "none"] as const;
 
 /** Thrown if the machine does not let this user create namespaces. A failed mount is a different error. */
-export class NoNamespacesError extends Error {}
+export class NoNamespacesError extends Error {
+  constructor(private readonly problem: NamespaceProblem) {
+    super(describeCause(problem));
+  }
 
-export const forbiddenNamespacesError = ({ message }: Error): NoNamespacesError =>
-  new NoNamespacesError(`this machine does not allow you to create namespaces (${message})`);
+  /** Adds the remedies for a program that needs the pod's network. A mapping without a command has no other. */
+  withRemedies({ hasCommand }: { readonly hasCommand: boolean }): string {
+    const machine = { restriction: findRestriction(), isGitHubRunner: process.env.GITHUB_ACTIONS === "true" };
+    return describeNetworkProblem(this.problem, machine, hasCommand);
+  }
+}
+
+/** Rethrows a tool's failure as a refusal. A failed system call of mockube's own, as when memory is short, is none. */
+export const refusedNamespaces =
+  (kind: "namespaces" | "link") =>
+  (error: NodeJS.ErrnoException): never => {
+    throw error.syscall ? error : new NoNamespacesError({ kind, error: error.message.split("\n")[0] });
+  };
+
+export async function findNamespaceTools({ hasNetwork }: { hasNetwork: boolean }): Promise<NamespaceTools<"umount">> {
+  if (process.platform !== "linux") throw new NoNamespacesError({ kind: "platform" });
+  const tools = await searchTools(hasNetwork ? ["umount", "ip"] : ["umount"]);
+  if (Array.isArray(tools)) throw new NoNamespacesError({ kind: "tools", names: tools.map(({ name }) => name) });
+  return tools;
+}
+
+type NamespaceDescription = Pick<
+  LocalDescription,
+  "mounts" | "machineAccess" | "isolatesProcesses" | "workingDir" | "user"
+>;
 
 export interface MountNamespaces
   extends Pick<NamespaceHolder, "close" | "ended">,
@@ -52,7 +81,7 @@ export interface MountNamespaces
 export async function openMountNamespaces(
   { nsenter, unshare, umount }: NamespaceTools<"umount">,
   folder: string,
-  { mounts, machineAccess, isolatesProcesses, workingDir, user }: LocalDescription,
+  { mounts, machineAccess, isolatesProcesses, workingDir, user }: NamespaceDescription,
   { hostname = "", sharesWith }: { readonly hostname?: string | undefined; readonly sharesWith?: number },
 ): Promise<MountNamespaces> {
   const flags = [...(hostname ? ["--net", "--uts"] : []), ...(isolatesProcesses ? ["--pid", "--ipc"] : [])];
@@ -97,10 +126,9 @@ export async function openMountNamespaces(
       return [layout, await startNamespaceHolder(command, { env })];
     } catch (caught) {
       const error = caught as NodeJS.ErrnoException;
-      // Only the first attempt can show that namespaces are forbidden. A failed system call, as when memory is short,
-      // does not.
       if (error.syscall) throw error;
-      if (place === LAYER_PLACES[0] && !error.message.startsWith(MOUNT_FAILED)) throw forbiddenNamespacesError(error);
+      // Only the first attempt can show that namespaces are forbidden.
+      if (place === LAYER_PLACES[0] && !error.message.startsWith(MOUNT_FAILED)) refusedNamespaces("namespaces")(error);
       if (layout.layers.length > 0) return open(fallbacks);
       throw new UserError(error.message.replaceAll(layout.root, ""));
     }

@@ -15,6 +15,8 @@ export type NamedScript = { readonly index: number } & (
   | { readonly place: "project"; readonly file?: string }
 );
 
+export type WorkingDir = Pick<RunImage, "workingDir" | "hasWorkingDir">;
+
 const PACKAGE_MANAGER = /^(?:npm|pnpm|yarn)$/;
 
 const realPathIn = (folder: string, file: string): string | undefined =>
@@ -41,7 +43,11 @@ function hasPythonModule(folder: string, name: string): boolean {
  * `args` are what the container passes to the mapping's program. Returns undefined unless both the mapping and the
  * container give it code. A mapping that is only an interpreter leaves the choice of the script to the container.
  */
-export function findNamedScript(start: LocalStart, image: RunImage, args: readonly string[]): NamedScript | undefined {
+export function findNamedScript(
+  start: LocalStart,
+  image: WorkingDir,
+  args: readonly string[],
+): NamedScript | undefined {
   const { argv, settings } = start;
   const [ownTask, task] = [findPackageScript(argv), findPackageScript([argv[0], ...args])];
   if (ownTask >= 0 && task >= 0 && hasPackageScript(settings.cwd, args[task]))

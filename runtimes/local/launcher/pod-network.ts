@@ -16,6 +16,7 @@ import type { NamespaceTools } from "../../common/tools.js";
 import type { RequestedPort, RunContainer } from "../messages.js";
 import type { LocalDescription } from "./description.js";
 import { createResolver, MACHINE_ADDRESS, type RunResolver } from "./dns.js";
+import { refusedNamespaces } from "./mounts.js";
 
 /** Connects to a port on the host, trying both 127.0.0.1 and ::1. */
 export const connectToMachine = (port: number): Socket =>
@@ -56,7 +57,7 @@ export interface PodNetwork {
 }
 
 /** Creates the gateway namespace, and links it to the pod's. Its holder process prints its PID as its first line. */
-function startGateway(tools: NamespaceTools, holderPid: number, address: string): Promise<NamespaceHolder> {
+export function startGateway(tools: NamespaceTools, holderPid: number, address: string): Promise<NamespaceHolder> {
   const newNetworkNamespace = [
     tools.nsenter,
     `--target=${holderPid}`,
@@ -75,7 +76,7 @@ function startGateway(tools: NamespaceTools, holderPid: number, address: string)
     address,
     "gateway",
     "local",
-  ]);
+  ]).catch(refusedNamespaces("link"));
 }
 
 /** Forwards a connection of the process to this machine, to an external host, or into the cluster. Without a resolver, only the cluster is left. */

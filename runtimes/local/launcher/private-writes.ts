@@ -3,9 +3,6 @@ import { closeSync, openSync, readdirSync } from "node:fs";
 import path from "node:path";
 import type { PrivateLayer } from "./root-folder.js";
 
-/** How many changes a search returns. */
-export const MAX_LISTED_WRITES = 5;
-
 /** Yields the files, the markers of deleted files and the empty folders below a folder. */
 export function* walk(folder: string, name = ""): Generator<string> {
   try {
@@ -40,12 +37,7 @@ export class PrivateWrites {
   }
 
   list(): string[] {
-    const changed: string[] = [];
-    for (const file of this.entries()) {
-      if (!this.mountPoints.has(file)) changed.push(file);
-      if (changed.length === MAX_LISTED_WRITES) break;
-    }
-    return changed;
+    return [...this.entries()].filter((file) => !this.mountPoints.has(file));
   }
 
   close(): void {

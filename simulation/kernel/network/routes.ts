@@ -24,6 +24,8 @@ export interface VirtualNetworkOptions {
   wake?(address: string): Promise<boolean>;
   /** Whether the real pod at this address would not listen on a port either. Default: unknown. */
   isCertainlyClosed?(address: string, port: number): boolean;
+  /** Whether the port belongs to a local program of the pod, so that no placeholder of another container answers there. */
+  isReservedPort?(address: string, port: number): boolean;
   /** Finds a built-in TCP server, such as the API server, for a client at the address `from`. */
   findBuiltInTcpServer?(
     address: string,

@@ -430,7 +430,7 @@ export class VirtualNetwork {
         throw new ConnectError("ECONNREFUSED", this.closedAt(destination), true);
       // A server that is bound to another address owns the port, so no placeholder answers for it.
       if (this.listenersByAddress.get(address)?.has(port)) continue;
-      const catchAllListener = this.findBound(address, "others", from === LOOPBACK);
+      const catchAllListener = this.findCatchAll(destination, from);
       if (catchAllListener)
         return Object.assign(this.openConnection(this.orSubstitute(catchAllListener, destination, from), source), {
           isSimulated: true,
@@ -441,6 +441,11 @@ export class VirtualNetwork {
     }
     if (!hostExists) throw new ConnectError("EHOSTUNREACH", { reason: "noRoute" });
     throw new ConnectError("ECONNREFUSED", this.closedAt(route.endpoints.at(-1)));
+  }
+
+  private findCatchAll({ address, port }: NetworkAddress, from: string): Accept | undefined {
+    const listener = this.findBound(address, "others", from === LOOPBACK);
+    return listener && this.options.isReservedPort?.(address, port) ? undefined : listener;
   }
 
   private orSubstitute(listener: Accept, { address, port }: NetworkAddress, from: string): Accept {

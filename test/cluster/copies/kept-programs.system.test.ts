@@ -92,7 +92,7 @@ describe.skipIf(process.platform === "win32")("a kept cluster with local program
 
   it("is also kept with them by exec --keep-on-failure", async () => {
     const config = path.join(home, "shop.yaml");
-    fs.writeFileSync(config, JSON.stringify({ run: [{ image: "app", command: PROGRAM }], nodes: 1 }));
+    fs.writeFileSync(config, JSON.stringify({ run: [{ image: "app", command: PROGRAM, network: "host" }], nodes: 1 }));
     const env = { HOME: home, TMPDIR: home };
     const { stderr } = await run(["exec", "--config", config, "--keep-on-failure", "--", "false"], { env });
     const [, folder = "", words = ""] =

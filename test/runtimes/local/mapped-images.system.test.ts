@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { createServer } from "node:net";
+import { type AddressInfo, createServer } from "node:net";
 import request from "supertest";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
@@ -15,6 +15,7 @@ import {
   ONCE,
   pod,
   probed,
+  SERVER,
   script,
   start,
   startPod,
@@ -44,6 +45,34 @@ describe.skipIf(!hasNamespaces())("a mapped image on the pod's network", () => {
       spec: { podSelector: { matchLabels: { app: "second" } } },
     });
     expect(await askSecond()).toBe("failed");
+  });
+
+  it("is the default, with one notice, and a localhost that is not the machine", async () => {
+    const machine = createServer((socket) => socket.end("HTTP/1.0 200 OK\r\n\r\n{}")).listen(0, "127.0.0.1");
+    onTestFinished(() => void machine.close());
+    await once(machine, "listening");
+    const { port } = machine.address() as AddressInfo;
+    const command = [process.execPath, "--inspect=127.0.0.1:9229", SERVER[1]];
+    const { cluster, notices } = await start({ network: undefined, command });
+    const address = await startPod(cluster, "app", probed());
+    await using fork = await cluster.fork();
+
+    expect(await ask(fork, `http://${address}:8080/?get=http://127.0.0.1:${port}`)).toBe("failed");
+    expect(await ask(fork, `http://${address}:8080/?get=http://host.mockube.internal:${port}`)).toEqual({});
+    const debuggerPort = await fork.portForward("pod/app", 9229);
+    expect(await (await fetch(`http://127.0.0.1:${debuggerPort}/json/version`)).text()).toContain("node.js");
+    expect(notices).toEqual([expect.stringMatching(/each replica and fork .*host.mockube.internal.*port-forward/)]);
+    expect((await request(fork.app).post("/mockube/notices")).body).toEqual({ notices });
+    expect((await request(cluster.app).post("/mockube/notices")).body).toEqual({ notices: [] });
+  });
+
+  it("forwards a mapped port, and forks without waiting for the pod's own", async () => {
+    const { cluster, notices } = await start({ ports: { 80: 8080 } });
+    const fields = { ...DATA_MOUNT, env: probed().env, ports: [{ containerPort: 80 }] };
+    const address = await startPod(cluster, "app", fields, DATA_VOLUME);
+    await using fork = await cluster.fork();
+    expect(await ask(fork, `http://${address}`)).toMatchObject({ port: "8080" });
+    expect(notices).toEqual([]);
   });
 
   it("shares localhost with the pod's local and simulated containers", async () => {
@@ -251,7 +280,7 @@ describe("a mapped image on the host's network", () => {
     expect((await request(cluster.app).post("/mockube/forks")).body.notices).toEqual([notices[1]]);
     expect(notices).toEqual([
       expect.stringContaining("the replicas of deployment/web share one process"),
-      expect.stringContaining("image app is simulated in forks"),
+      expect.stringContaining("will not start in forks, because image app"),
     ]);
   });
 
@@ -315,6 +344,24 @@ describe("a mapped image on the host's network", () => {
     await cluster.apply([pod("foreign", probed(foreignPort)), pod("second", probed(podPort))]);
     await expectStartError(cluster, "foreign", `port ${foreignPort} is in use`);
     await expectStartError(cluster, "second", "belongs to pod default/first");
+  });
+
+  it("runs a Job that declares the port of a server, before or after that has started", async () => {
+    const port = await freePort();
+    const { cluster, notices } = await start({ ...ON_HOST, cwdAccess: "write" });
+    const fields = { ports: [{ containerPort: port }], command: ["sleep", "999"] };
+    const job = (name: string) => ({
+      apiVersion: "batch/v1",
+      kind: "Job",
+      metadata: { name },
+      spec: { template: { metadata: { labels: { app: name } }, spec: pod(name, fields, ONCE).spec } },
+    });
+    await cluster.apply(job("before"));
+    await cluster.wait("pods", "ready", { labels: { app: "before" } });
+    await startPod(cluster, "server", probed(port));
+    await cluster.apply(job("after"));
+    await cluster.wait("pods", "ready", { labels: { app: "after" } });
+    expect(notices).toEqual([]);
   });
 
   it.each([

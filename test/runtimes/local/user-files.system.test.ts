@@ -87,8 +87,44 @@ describe.skipIf(!hasNamespaces() || !hasTool("kubectl"))("a command that a manif
       { args: ["-e", 'fs.rmSync("decoy")'] },
     );
     expect(exitCode).toBe(0);
-    expect(notices.join()).not.toContain("cwdAccess");
+    expect(notices.join()).not.toContain("miss your edits");
     expectUnchanged(cwd);
+  });
+
+  describe("as the arguments of an entry script", () => {
+    function createProject(): string {
+      const cwd = folderWithDecoy();
+      writeFileSync(`${cwd}/entry.sh`, '#!/bin/sh\n[ "$1" != serve ] || exec touch served\nexec "$@"\n', {
+        mode: 0o755,
+      });
+      return cwd;
+    }
+
+    it("deletes nothing, and a notice names the file and cwdAccess", async () => {
+      const cwd = createProject();
+      const { exitCode, notices } = await runOnce({ cwd, command: ["./entry.sh"] }, { args: ["rm", "decoy"] });
+      expect({ exitCode, files: readdirSync(cwd) }).toEqual({ exitCode: 0, files: ["decoy", "entry.sh"] });
+      expect(notices).toEqual([expect.stringMatching(/wrote to \S+decoy\. .* set cwdAccess/)]);
+    });
+
+    it.each([
+      { args: ["serve"], mapping: {} },
+      { args: ["touch", "served"], mapping: { cwdAccess: "write" } },
+    ])("keeps the files of $args with $mapping", async ({ args, mapping }) => {
+      const cwd = createProject();
+      const { notices } = await runOnce({ cwd, command: ["./entry.sh"], ...mapping }, { args });
+      expect({ notices, files: readdirSync(cwd) }).toEqual({ notices: [], files: ["decoy", "entry.sh", "served"] });
+    });
+
+    it("gets another notice for the files that it writes as the cluster stops", async () => {
+      const cwd = createProject();
+      writeFileSync(`${cwd}/serve.sh`, "trap 'touch coverage; exit' TERM; touch log; sleep 999 & wait");
+      const { cluster, notices } = await start({ cwd, command: ["./entry.sh"] });
+      await startPod(cluster, "app", { args: ["env", "sh", "serve.sh"] });
+      await expect.poll(() => notices).toEqual([expect.stringContaining(`wrote to ${cwd}/log.`)]);
+      await cluster.stop();
+      expect(notices.slice(1)).toEqual([expect.stringContaining(`wrote to ${cwd}/coverage.`)]);
+    });
   });
 
   it("is said to miss edits in a cluster with a state folder", async () => {
@@ -156,16 +192,17 @@ describe("without mounts, a command that a manifest chose", () => {
     { way: "a script", fields: script("rm decoy") },
     { way: "a script in args", fields: { args: ["sh", "-c", "rm decoy"] } },
     { way: "another program", fields: { command: ["rm", "decoy"] } },
+    { way: "a program in args", fields: { args: ["rm", "decoy"] }, command: ["env"] },
     { way: "a volume's program", fields: { command: ["/data/clean.sh"] } },
     { way: "inline code", fields: { args: ["-e", 'fs.rmSync("decoy")'] } },
     { way: "a volume's code", fields: { args: ["/data/clean.cjs"] } },
-  ])("is refused as $way, until cwdAccess is write", async ({ fields }) => {
-    const refused = await runWithoutMounts({}, fields);
+  ])("is refused as $way, until cwdAccess is write", async ({ fields, command = [process.execPath] }) => {
+    const refused = await runWithoutMounts({ command }, fields);
     expect(await exitOf(refused.cluster, "app")).toMatchObject(REFUSAL);
     expect((await refused.cluster.why("pod/app")).text).toContain("set cwdAccess to write");
     expectUnchanged(refused.cwd);
 
-    const allowed = await runWithoutMounts({ cwdAccess: "write" }, fields);
+    const allowed = await runWithoutMounts({ command, cwdAccess: "write" }, fields);
     expect(await exitOf(allowed.cluster, "app")).toMatchObject({ exitCode: 0 });
     expect(readdirSync(allowed.cwd)).toEqual([]);
   });

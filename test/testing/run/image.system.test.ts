@@ -75,9 +75,10 @@ describe("a manifest's script under mockube run", () => {
     onTestFinished(() => cluster.stop());
     const cwd = mkdtempSync(folder.path("project-"));
     writeFileSync(`${cwd}/mine`, "");
-    const start = (...args: string[]) =>
-      stopAfterTest(mockube(["run", "--kubeconfig", cluster.kubeconfigFile, ...args, "--", "sh"], { cwd }));
-    return { cluster, start, isKept: () => existsSync(`${cwd}/mine`) };
+    const startProgram = (program: string, ...args: string[]) =>
+      stopAfterTest(mockube(["run", "--kubeconfig", cluster.kubeconfigFile, ...args, "--", program], { cwd }));
+    const start = (...args: string[]) => startProgram("sh", ...args);
+    return { cluster, start, startProgram, isKept: () => existsSync(`${cwd}/mine`) };
   }
   const advisedFlags = (message = ""): string[] => /--cwd-access \w+/.exec(message)?.[0].split(" ") ?? [];
 
@@ -101,16 +102,30 @@ describe("a manifest's script under mockube run", () => {
   it("runs in a workload's interpreter without mounts only with the advised flag", async () => {
     const { cluster, start, isKept } = await startInProject();
     await cluster.apply(workload("Deployment", "shop", script("rm mine"), { replicas: 1 }));
-    const refused = await start("deployment/shop", "--no-mounts").ended;
+    const flags = ["deployment/shop", "--network", "host", "--no-mounts"];
+    const refused = await start(...flags).ended;
     expect([refused.code, isKept()]).toEqual([1, true]);
-    const allowed = await start("deployment/shop", "--no-mounts", ...advisedFlags(refused.stderr)).ended;
+    const allowed = await start(...flags, ...advisedFlags(refused.stderr)).ended;
     expect([allowed.code, isKept()]).toEqual([0, false]);
   });
 
   it.runIf(hasNamespaces())("has private writes in a workload's interpreter with mounts", async () => {
     const { cluster, start, isKept } = await startInProject();
     await cluster.apply(workload("Deployment", "shop", script("ls; rm mine"), { replicas: 1 }));
-    expect(await start("deployment/shop").ended).toMatchObject({ code: 0, stdout: "mine\n" });
+    expect(await start("deployment/shop", "--network", "host").ended).toMatchObject({ code: 0, stdout: "mine\n" });
+    expect(isKept()).toBe(true);
+  });
+
+  it.runIf(hasNamespaces())("runs as the arguments of a workload's program only with a chosen network", async () => {
+    const { cluster, startProgram, isKept } = await startInProject();
+    await cluster.apply(workload("Deployment", "shop", { args: ["rm", "mine"] }, { replicas: 1 }));
+    const refused = await startProgram("env", "deployment/shop").ended;
+    expect(refused).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("choose --network pod or --network host"),
+    });
+    const allowed = await startProgram("env", "deployment/shop", "--network", "pod").ended;
+    expect(allowed).toMatchObject({ code: 0, stderr: expect.stringContaining("--cwd-access") });
     expect(isKept()).toBe(true);
   });
 });

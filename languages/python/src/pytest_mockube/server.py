@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from .assumptions import report_assumptions
+from .assumptions import report_assumptions, report_notices
 from .cluster import Cluster
 from .command import find_command
 from .durations import START_TIMEOUT_VARIABLE, start_seconds
@@ -112,6 +112,7 @@ def _process(command: Sequence[str], args: Sequence[str], folder: Path) -> Clust
     cluster = Cluster(_with_token(_read(file.read_text(encoding="utf-8"))), folder, stop)
     # Start recording requests. Forks do this automatically.
     cluster.forget_requests()
+    report_notices(cluster._wire)
     return cluster
 
 

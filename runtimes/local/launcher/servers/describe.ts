@@ -156,7 +156,6 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     mounts: parts.flatMap(({ mounts }) => mounts),
     machineAccess: view.machineAccess,
     isolatesProcesses: true,
-    needsFreePorts: true,
     isManifestCommand: true,
     staysInCluster: true,
     // With the default, SIGTERM, PostgreSQL would wait for its clients.

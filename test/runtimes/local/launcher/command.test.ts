@@ -41,7 +41,8 @@ describe("who chose the command of a mapped container", () => {
       mounts: [{ path: "/conf", kind: "files" as const, files: [] }],
     };
     const usersCommand = `/opt/${mapped}`.split(" ");
-    return isUsersCommand(planCommand(usersCommand[0], container), usersCommand, container);
+    const checks = { namesProgram: ([word]: readonly string[]) => word === "rm", namesOtherScript: () => false };
+    return isUsersCommand(planCommand(usersCommand[0], container), usersCommand, container, checks);
   }
 
   it.each([
@@ -59,6 +60,8 @@ describe("who chose the command of a mapped container", () => {
   });
 
   it.each([
+    ["entry", "rm a"],
+    ["entry", "entry rm a"],
     ["node", "node -e code"],
     ["node --no-warnings", "-r ./setup.js --input-type module --eval=code"],
     ["node", "--import=/conf/job.js server.js"],
@@ -104,6 +107,12 @@ describe("who chose the command of a mapped container", () => {
     "A=`rm a` node server.js",
   ])("is the manifest for the script %j", (text) => {
     expect(isUsers("node", ["sh", "-c", text])).toBe(false);
+  });
+
+  it("is the manifest if a script passes a program to the user's, unless the user's command does so too", () => {
+    expect(isUsers("entry", ["sh", "-c", "exec entry rm a"])).toBe(false);
+    expect(isUsers("entry rm a", ["sh", "-c", "exec entry rm a"])).toBe(true);
+    expect(isUsers("env", ["sh", "-c", "env rm a"])).toBe(false);
   });
 
   it("is the manifest if a script gives the user's wrapper another command", () => {

@@ -98,6 +98,8 @@ public final class Cluster implements AutoCloseable {
   private void deleteFork(String id) {
     try {
       call("forks").with("id", id).send("DELETE");
+      // A program may write its last files as it stops.
+      printNotices();
     } catch (MockubeException _) {
       // If the parent has stopped, so has the fork.
     }
@@ -107,8 +109,20 @@ public final class Cluster implements AutoCloseable {
   @Override
   public void close() {
     if (isClosed.getAndSet(true)) return;
-    if (printsAssumptions) printAssumptions();
+    if (printsAssumptions) {
+      printNotices();
+      printAssumptions();
+    }
     stop.run();
+  }
+
+  /** Prints what mockube has said about local programs since the last call. */
+  void printNotices() {
+    try {
+      for (Json notice : call("notices").post().get("notices").asList()) Terminal.println("mockube: " + notice.asText());
+    } catch (MockubeException _) {
+      // The cluster may have stopped.
+    }
   }
 
   /** Makes {@link #close} name the containers whose success was assumed, unless another cluster has named them. */

@@ -66,6 +66,7 @@ final class ServerProcess {
       Cluster cluster = new Cluster(kubeconfig, kubeconfig.connect(), () -> stop(process));
       // This starts the recording, which only forks do by themselves.
       cluster.forgetRequests();
+      cluster.printNotices();
       return cluster;
     } catch (IOException | InterruptedException | RuntimeException error) {
       stop(process);

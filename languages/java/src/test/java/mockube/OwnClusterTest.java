@@ -167,6 +167,22 @@ class OwnClusterTest {
     }
   }
 
+  @Test
+  void printsANoticeAboutAMappingOnce() throws IOException {
+    String output = output(allowed(java(List.of(), Mapping.class.getName())).start());
+    assertContains("passed: 2, failed: 0", output);
+    // The notice says that the program has the pod's network, or why this machine cannot provide it.
+    assertEquals(2, output.split("image example.com/shop").length, output);
+  }
+
+  @Mockube(args = {"--config", "src/test/resources/mapping.yaml"})
+  static class Mapping {
+    @RepeatedTest(2)
+    void hasNoPods(Cluster cluster) {
+      assertEquals(List.of(), cluster.list("pods"));
+    }
+  }
+
   private static void assertPasses(Process process) throws IOException {
     assertContains("passed: 1, failed: 0", output(process));
   }

@@ -1,0 +1,28 @@
+/** Fails a wait at once if it needs a local program that cannot run. */
+import type { Kind } from "../../../api/kinds/kind.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
+import type { Pod } from "../../../client/api.js";
+import type { WaitVerdict } from "../../../diagnosis/context.js";
+import { describeHeldContainer } from "../../../kubelet/pod/hold.js";
+import type { HeldPods } from "../../../runtimes/local/held-pods.js";
+import { type AsyncWaitCheck, isPromise } from "./progress.js";
+
+export function failingIfHeld(
+  check: AsyncWaitCheck,
+  heldPods: HeldPods | undefined,
+  { kind, schema }: Kind,
+  state: string | undefined,
+): AsyncWaitCheck {
+  if (!heldPods || !schema.builtIn) return check;
+  // A held container has the status of one that runs.
+  const trustsStatus = state?.toLowerCase() !== "running";
+  const judge = (object: ApiObject, verdict: WaitVerdict): WaitVerdict => {
+    if (verdict === true && trustsStatus) return verdict;
+    const held = kind === "Pod" ? heldPods.inPod(object as Pod) : heldPods.inWorkload(object);
+    return held ? { because: describeHeldContainer(held), isUnreachable: true } : verdict;
+  };
+  return (object) => {
+    const verdict = check(object);
+    return isPromise(verdict) ? verdict.then((resolved) => judge(object, resolved)) : judge(object, verdict);
+  };
+}

@@ -1,0 +1,1 @@
+run: [{ image: example.com/shop, command: [sh] }]

@@ -1,0 +1,48 @@
+/** Names the changes that a process has made to its private view of the user's files, which end with its container. */
+import { realpathSync } from "node:fs";
+import { isWithin } from "../../../api/machinery/paths.js";
+import type { LocalStart } from "./description.js";
+import type { PrivateWrites } from "./private-writes.js";
+
+const POLL_MS = 1000;
+const MAX_NAMES = 5;
+
+const formatFiles = (files: readonly string[]): string =>
+  files.slice(0, MAX_NAMES).join(", ") + (files.length > MAX_NAMES ? ", …" : "");
+
+/**
+ * Reports the first changes at once. Call the returned function when the process has ended: it reports what has been
+ * added in the project since, such as the coverage that a program writes as it exits.
+ */
+export function reportDiscardedFiles({ container, settings }: LocalStart, writes: PrivateWrites): () => void {
+  const project = realpathSync(settings.cwd);
+  const isInProject = (file: string): boolean => isWithin(file, project) || isWithin(file, settings.cwd);
+  const seen = new Set<string>();
+
+  function report(files: readonly string[], remedy: string): void {
+    if (files.length === 0) return;
+    settings.warn(
+      `a command of pod ${container.pod} wrote to ${formatFiles(files)}. These changes are private, and end with its container. To keep them, ${remedy}`,
+    );
+  }
+
+  function reportNewFiles(): void {
+    const isFirst = seen.size === 0;
+    const files = writes.list().filter((file) => !seen.has(file));
+    const inProject = files.filter(isInProject);
+    const elsewhere = files.filter((file) => !isInProject(file));
+    report(inProject, "set cwdAccess (--cwd-access) to write, which lets the commands of manifests change that folder");
+    if (isFirst) report(elsewhere, "write to a volume, or make it the mapping's own command");
+    for (const file of files) seen.add(file);
+  }
+
+  const timer = setInterval(() => {
+    reportNewFiles();
+    if (seen.size > 0) clearInterval(timer);
+  }, POLL_MS).unref();
+  return () => {
+    clearInterval(timer);
+    reportNewFiles();
+    writes.close();
+  };
+}
