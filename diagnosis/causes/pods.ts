@@ -97,7 +97,8 @@ function adviseOnRunningContainer(context: CheckContext, target: InspectedContai
     return {
       isFailure: true,
       cause: say`container ${container.name} of ${nameOf(pod)} is not started, because ${explainHold(hold)}`,
-      failedContainer: logOf(target),
+      // A cluster is kept for its failure. In any other, the log is that of an earlier run, which has no bearing.
+      failedContainer: hold.cause === "keptWithoutMapping" ? logOf(target) : undefined,
     };
   const probe = status.started ? "readinessProbe" : "startupProbe";
   const failure = findBlockingProbe(context, target);

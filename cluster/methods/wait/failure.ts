@@ -7,6 +7,7 @@ import { formatTarget, type ObjectTarget } from "../../arguments/targets.js";
 import type { CallContext } from "../context/call-context.js";
 import { absentAddonHint, explainTarget } from "../context/reasons.js";
 import type { ObjectSelection } from "../context/selection.js";
+import { findHeld } from "./held.js";
 import { formatLastState } from "./last-state.js";
 import { explainMissingClass } from "./missing-class.js";
 import type { CheckedObject, WaitProgress } from "./progress.js";
@@ -85,7 +86,10 @@ export async function describeWaitFailure(context: CallContext, goal: WaitGoal, 
   const timeSuffix = waitedMs === undefined ? " and will not be" : ` after ${seconds}`;
   const predicateFailure = `did not satisfy the predicate${waitedMs === undefined ? "" : ` within ${seconds}`}`;
   const failure = goal.state ? `is not ${goal.state}${timeSuffix}` : predicateFailure;
-  const target = findUnsatisfiedObject(goal)?.target ?? namedTarget(goal);
+  const blocker = findUnsatisfiedObject(goal);
+  // Its verdict has the whole reason.
+  if (blocker && findHeld(context, goal.selection.kind, blocker.object)) return summarize(goal, failure, timeSuffix);
+  const target = blocker?.target ?? namedTarget(goal);
   const summary = summarize(goal, failure, timeSuffix, await findPermanentBlocker(context, goal));
   if (target) return summary + (await explainTarget(context, target));
   const hint = goal.progress.objects.length === 0 ? absentAddonHint(context, goal.selection) : undefined;

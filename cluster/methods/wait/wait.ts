@@ -145,7 +145,7 @@ function createGoal(
   const check = typeof until === "function" ? checkFromPredicate(until) : checkFromState(`${until}`);
   const progress = isDeletion
     ? trackDeletion(selectedObjects(context, selection))
-    : trackState(selection.selects, failingIfHeld(check, context.heldPods, selection.kind, state), count);
+    : trackState(selection.selects, failingIfHeld(context, selection.kind, state, check), count);
   return { selection, state, count, progress };
 }
 

@@ -29,6 +29,8 @@ const SERVER_NEEDS_POD_NETWORK = "A mapping without a command has no other netwo
 
 /** Source: unshare(2), which fails with ENOSPC at a limit in /proc/sys/user. */
 const LIMIT_REACHED = /^unshare: .*No space left on device/;
+/** Podman's seccomp profiles answer a call that they do not allow with ENOSYS. */
+const FILTERED_CALL = /Function not implemented/;
 
 export function describeCause(problem: NamespaceProblem): string {
   if (problem.kind === "platform") return "namespaces need Linux";
@@ -47,6 +49,7 @@ function findRemedy(problem: NamespaceProblem, { restriction, isGitHubRunner }: 
     const canUseAction = restriction === "apparmor" && isGitHubRunner;
     return REMEDIES[restriction] + (canUseAction ? ". mockube's action does that with user-namespaces: true" : "");
   }
+  if ((restriction === "podman" || restriction === "docker") && FILTERED_CALL.test(problem.error)) return IN_CONTAINER;
   if (LIMIT_REACHED.test(problem.error))
     return `A limit in /proc/sys/user has been reached. If it is that of user namespaces, run: ${ENABLE_NAMESPACES}`;
   return problem.kind === "link"

@@ -8,7 +8,7 @@ import { startGateway } from "./pod-network.js";
 /** From the range for documentation. It exists only in the trial's own namespaces. */
 const TRIAL_ADDRESS = "192.0.2.1";
 
-async function openAndClose(cleanup: ShutdownStack): Promise<void> {
+async function openNamespaces(cleanup: ShutdownStack): Promise<void> {
   const tools = await findNamespaceTools({ hasNetwork: true });
   const folder = createTemporaryFolder();
   cleanup.add(() => removeTemporaryFolder(folder));
@@ -22,11 +22,16 @@ async function openAndClose(cleanup: ShutdownStack): Promise<void> {
   await runCommand([...namespaces.enter, ...namespaces.becomeUser, "true"], {}).catch(refusedNamespaces("namespaces"));
 }
 
+/** A success is a fact about the machine, so the other clusters of this process need not wait for a trial. */
+let hasSucceeded = false;
+
 /** Returns only what keeps every container from starting. Any other failure, such as a full disk, may pass. */
 export async function tryPodNetwork(): Promise<NoNamespacesError | undefined> {
+  if (hasSucceeded) return undefined;
   const cleanup = createShutdownStack();
   try {
-    await openAndClose(cleanup);
+    await openNamespaces(cleanup);
+    hasSucceeded = true;
     return undefined;
   } catch (error) {
     return error instanceof NoNamespacesError ? error : undefined;

@@ -29,7 +29,7 @@ export class Launchers {
     const lacking = workloads.filter((workload) => !this.commands.has(this.subjectOf(workload)));
     for (const subject of new Set(lacking.map((workload) => this.subjectOf(workload)))) {
       const flags = [...(replacesWorkloads ? ["--restart"] : []), ...(kind.hasMounts ? [] : ["--no-mounts"])];
-      const args = ["run", subject, ...flags, "--", ...installLocalServer(this.machine)];
+      const args = ["run", subject, "--network=host", ...flags, "--", ...installLocalServer(this.machine)];
       const command = this.machine.spawn(process.execPath, this.cli, ...args);
       this.commands.set(subject, command);
       await eventually(() => demand(command.output(), "mockube run prints nothing"));

@@ -143,7 +143,7 @@ describe("real images for an unprivileged user", () => {
   });
 
   it("leave the user's IDs to exec's command and to local programs, and name an ID beyond the range", async () => {
-    save("config.json", { realImages: ["small"], run: [{ image: "app", command: ["id", "-u"] }] });
+    save("config.json", { realImages: ["small"], run: [{ image: "app", command: ["id", "-u"], network: "pod" }] });
     save("local.json", pod("local", {}, ONCE));
     save("beyond.json", pod("beyond", SERVING, { securityContext: { runAsUser: 1_000_000 } }));
     const steps = `id -u; { kubectl create -f local.json -f beyond.json; kubectl wait --timeout=90s pod/local --for=jsonpath={..terminated.reason}

@@ -154,7 +154,7 @@ describe.skipIf(!hasNamespaces())("the run option in a thread", () => {
     const program = `
       import fs from "node:fs";
       import { startClusterInThread } from ${JSON.stringify(`${buildOnce()}/dist/cluster/index.js`)};
-      const cluster = await startClusterInThread({ run: [{ image: "app", command: ["echo", "done"] }] });
+      const cluster = await startClusterInThread({ run: [{ image: "app", command: ["echo", "done"], network: "pod" }] });
       await cluster.apply(${JSON.stringify(pod("app", {}, { restartPolicy: "Never" }))});
       await cluster.wait("pod/app", (pod) => pod.status.phase === "Succeeded");
       process.stdout.write(await cluster.logs("pod/app"));

@@ -17,6 +17,7 @@ describe("the remedy for a machine without the pod's network", () => {
     ["sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0", DENIED, "apparmor"],
     ["--security-opt seccomp=unconfined", DENIED, "docker"],
     ["--security-opt seccomp=unconfined", DENIED, "podman"],
+    ["--security-opt seccomp=unconfined", { ...DENIED, error: "unshare failed: Function not implemented" }, "podman"],
     ["no seccomp filter", DENIED, undefined],
     ["turned off. Run: sudo sysctl user.max_user_namespaces", AT_LIMIT, "disabled"],
     ["A limit in /proc/sys/user", AT_LIMIT, "docker"],
