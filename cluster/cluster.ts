@@ -261,9 +261,9 @@ export const adminConnection = (
 /** The options of `cluster.stop`. */
 export interface StopOptions {
   /**
-   * Whether containers get their preStop hooks and grace periods, for at most `shutdownSeconds`. A simulated container gets
-   * them only if it can write to a volume in a state folder. Default: real containers are killed two seconds after their
-   * stop signal, and simulated containers at once.
+   * Whether containers get their preStop hooks and grace periods, for at most `shutdownSeconds`. A simulated container or a
+   * local program gets them only if it can write to a volume in a state folder. Default: real containers and local programs
+   * are killed two seconds after their stop signal, and simulated containers at once.
    */
   readonly graceful?: boolean;
   /** @internal The caller deletes the state folder afterwards, so no loss of data is reported. */

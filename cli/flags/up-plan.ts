@@ -22,6 +22,8 @@ export type UpFlags = DefaultedFlags & { readonly state: string };
 export interface UpRequest {
   readonly commandLine: FlagValues;
   readonly config?: FlagValues;
+  /** The absolute path of the config file, unless it was piped. */
+  readonly configFile?: string | undefined;
   readonly state: string;
   readonly name?: string;
   /** Whether the state folder already has a cluster. */
@@ -76,11 +78,18 @@ function withOwnEnvironment(options: FlagValues, isLocal: boolean | undefined, p
 export const savedFlagsOf = ({ saved, lastStart }: UpOptionsRecord, isNamed: boolean): FlagValues =>
   recordable(saved ? selectSavedFlags(saved, isNamed) : selectSavedFlags(lastStart, false));
 
+/** The record outlasts starts without a config file, so that each of them can name it. */
+function recordMappings({ config, configFile, previous }: UpRequest): UpOptionsRecord["mappings"] {
+  if (!config) return previous?.mappings;
+  return config.run?.length ? { images: config.run.map(({ image }) => image), file: configFile } : undefined;
+}
+
 /**
  * Merges the options. The command line overrides the config file. Without a config file, it overrides the cluster's
  * saved options. Those are saved when the cluster is created, and whenever it is started with a config file.
  */
-export function planUp({ commandLine, config, state, name, exists, isLocal, previous }: UpRequest): UpPlan {
+export function planUp(request: UpRequest): UpPlan {
+  const { commandLine, config, state, name, exists, isLocal, previous } = request;
   // Ignore `fromSnapshot` for an existing cluster, so that the same config file works for restarts.
   const fromFile = filterFlags(config ?? {}, (key) => !(exists && key === "fromSnapshot"));
   const requested = overrideFlags(fromFile, commandLine);
@@ -110,7 +119,12 @@ export function planUp({ commandLine, config, state, name, exists, isLocal, prev
     defaults,
     isComplete: config !== undefined || Boolean(options.memory),
     isUnchanged: previous !== undefined && !flagKeys({ ...last, ...current }).some(differsFromLastStart),
-    record: { lastStart: current, saved: saved ?? selectSavedFlags(current, isNamed), settings: previous?.settings },
+    record: {
+      lastStart: current,
+      saved: saved ?? selectSavedFlags(current, isNamed),
+      settings: previous?.settings,
+      mappings: recordMappings(request),
+    },
   };
 }
 

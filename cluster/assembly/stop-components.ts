@@ -2,7 +2,10 @@
 
 import type { GracefulStopResult } from "../../kubelet/containers/graceful-stop.js";
 import type { FirstStart } from "../../kubelet/pod/first-start.js";
-import type { KilledContainer } from "../../runtimes/oci/shutdown.js";
+import { type KilledContainer, stopContainers } from "../../runtimes/common/shutdown.js";
+import type { StoppingProcesses } from "../../runtimes/local/launchers.js";
+import type { StopSteps } from "../../runtimes/oci/runtime.js";
+import { notify } from "../options/notify.js";
 import type { ClusterComponents, PlaneWith, RunningComponents, StoppedPods } from "../plane/types.js";
 import { describeInterruptedWork, formatNames } from "../pod-files/interrupted-work.js";
 import { describeUnsavedData } from "../pod-files/unsaved-data.js";
@@ -33,7 +36,9 @@ async function stopComponents(
   { shutdown, cutShort }: RunningComponents,
 ): Promise<StoppedPods> {
   const { pods } = plane.components;
-  let localExits: Promise<KilledContainer[]> | undefined;
+  const startedAt = performance.now();
+  let local: StoppingProcesses | undefined;
+  let starting: ReadonlyMap<object, number> | undefined;
   let uninitialised: FirstStart[] = [];
   let interrupted: string[] = [];
   let simulated: GracefulStopResult | undefined;
@@ -45,19 +50,20 @@ async function stopComponents(
   if (pods) pods.probePauses.isClusterStopping = true;
   const haveAllExited = (): boolean =>
     !!heldExits?.pods.size && listFirstRuns(plane.components).every(({ pod }) => heldExits.pods.has(pod));
-  const awaitFirstRuns = async (mustStopNow = () => false): Promise<Map<object, number>> => {
+  const awaitFirstRuns = async (mustStopNow = () => false): Promise<void> => {
     const isInterrupted = (): boolean => cutShort.signal.aborted || mustStopNow() || haveAllExited();
     // The other half of the limit leaves the servers time to stop.
     const terms = createWaitTerms(plane.time, isInterrupted, limitMs / 2);
     await awaitFirstStarts(plane, terms, listFirstRuns);
-    return new Map(
+    starting = new Map(
       listFirstRuns(plane.components).map(({ container, watch }) => [container, watch.remainingMs?.(terms) ?? 0]),
     );
   };
-  // The kubelets save the data of simulated programs, signal local programs, and hand real containers over.
+  // The kubelets save the data of simulated programs, and hand real containers over. They hand over the local programs
+  // that get a grace period too, and signal the others.
   const unwind = (): Promise<void> => {
+    local = pods?.launchers.beginStop({ isGraceful: isSaving() });
     const stopped = shutdown.unwind();
-    localExits = pods?.launchers.whenExited();
     return stopped.finally(() => {
       heldExits?.release();
       // After a restore, new kubelets take over.
@@ -73,29 +79,61 @@ async function stopComponents(
       await unwind();
     }
   };
-  let killed: KilledContainer[] = [];
-  if (pods?.realRuntime) {
-    const steps = { limitMs, cutShort: cutShort.signal, awaitFirstStarts: awaitFirstRuns, stopKubelets };
-    killed = await pods.realRuntime.stopAll(steps);
-  } else {
-    if (!cutShort.signal.aborted) await awaitFirstRuns();
-    await stopKubelets();
-  }
+  const steps: StopSteps = {
+    cutShort: cutShort.signal,
+    awaitFirstStarts: awaitFirstRuns,
+    stopKubelets,
+    async stopContainers(real) {
+      const all = [...real, ...(local?.listHandedOver() ?? [])];
+      if (all.length === 0) return [];
+      // Simulated programs may have taken any time, but the servers keep their half of the limit.
+      const leftMs = Math.max(startedAt + limitMs - performance.now(), limitMs / 2);
+      const terms = { limitMs: leftMs, cutShort: cutShort.signal, starting };
+      return stopContainers(all, terms, (message) => notify(plane.config.options, message));
+    },
+  };
+  const killed = await (pods?.realRuntime?.stopAll(steps) ?? stopWithoutRealImages(steps));
+  const killedLocally = (await local?.whenExited()) ?? [];
+  const outOfReach = (local?.listHandedOver() ?? [])
+    .filter(({ isOutOfReach }) => isOutOfReach)
+    .map(({ podName }) => podName);
   return {
     unsaved: [...(simulated?.unsaved ?? []), ...(pods?.lostData() ?? [])],
-    killed: [...killed, ...((await localExits) ?? [])],
+    killed: [...killed.filter(({ podName }) => !outOfReach.includes(podName)), ...killedLocally],
     uninitialised,
-    notices: simulated?.problems.length ? [formatNames(simulated.problems, "; "), ...interrupted] : interrupted,
+    notices: [
+      ...(simulated?.problems.length ? [formatNames(simulated.problems, "; ")] : []),
+      ...outOfReach.map((pod) => `the program of pod ${pod} may still run, because its mockube run does not answer`),
+      ...interrupted,
+    ],
   };
 }
 
-/** Names the pods for which a graceful stop would wait. */
-export function describeShutdownWait(plane: PlaneWith<"config" | "components">): string | undefined {
-  const pods = plane.components.pods?.realRuntime?.listRunningPods() ?? [];
-  const starting = new Set(listFirstRuns(plane.components).flatMap(({ pod }) => (pods.includes(pod) ? [] : pod)));
+async function stopWithoutRealImages(steps: StopSteps): Promise<KilledContainer[]> {
+  if (!steps.cutShort.aborted) await steps.awaitFirstStarts();
+  // The processes must end even if a kubelet has failed, so the kubelet's error is thrown last.
+  const kubelets = steps.stopKubelets();
+  await kubelets.catch(() => {});
+  const killed = await steps.stopContainers([]);
+  await kubelets;
+  return killed;
+}
+
+const formatPods = (pods: readonly string[]): string => [...new Set(pods)].sort().join(", ");
+
+/** Names the pods for which a graceful stop would wait. `savers` are those that are asked to save before it. */
+export function describeShutdownWait(
+  plane: PlaneWith<"config" | "components" | "lifecycle">,
+  savers: readonly string[] = [],
+): string | undefined {
+  const { realRuntime, launchers } = plane.components.pods ?? {};
+  const real = realRuntime?.listRunningPods() ?? [];
+  const pods = [...real, ...((plane.lifecycle.keepsData && launchers?.listWriters()) || [])];
+  const starting = listFirstRuns(plane.components).flatMap(({ pod }) => (real.includes(pod) ? [] : pod));
   const waits = [
-    starting.size > 0 && `for the first start of these pods: ${[...starting].sort().join(", ")}`,
-    pods.length > 0 && `up to ${plane.config.options.shutdownSeconds} s for these pods to stop: ${pods.join(", ")}`,
+    savers.length > 0 && `for these pods to save their keys: ${formatPods(savers)}`,
+    starting.length > 0 && `for the first start of these pods: ${formatPods(starting)}`,
+    pods.length > 0 && `up to ${plane.config.options.shutdownSeconds} s for these pods to stop: ${formatPods(pods)}`,
   ].filter(Boolean);
   return waits.length > 0 ? `waiting ${waits.join("; and ")}` : undefined;
 }
@@ -105,6 +143,7 @@ const CAUSES: Readonly<Record<KilledContainer["cause"], string>> = {
   gracePeriod: "its terminationGracePeriodSeconds had passed",
   limit: "the limit of --shutdown-seconds (shutdownSeconds) was reached",
   cutShort: "it did not stop within two seconds",
+  outside: "something else sent it SIGKILL, or its mockube run ended",
 };
 
 interface DataLoss {

@@ -12,19 +12,31 @@ interface StopResponse {
   readonly hasLostData?: boolean | undefined;
 }
 
+const isForced = (query: URLSearchParams): boolean => query.get("force") === "true";
+
 /**
- * Throws at once if a simulated program cannot save its data, unless the stop is forced. Otherwise resolves when all pods
- * have stopped.
+ * Has the servers save what they have only in memory, before anything is signalled. Rejects if one cannot. Resolves to
+ * a notice for each that could not be asked, because its stop signal may still make it save.
  */
-function saveAndStopPods(
+async function saveBeforeStop(plane: PlaneWith<"components">, departure: AbortSignal): Promise<string[]> {
+  const { pods } = plane.components;
+  const failures = (await pods?.launchers.saveBeforeStop()) ?? [];
+  // Ctrl-C in `mockube down` calls the stop off, as long as nothing has been signalled.
+  departure.throwIfAborted();
+  const failed = failures.filter(({ wasNotAsked }) => !wasNotAsked);
+  const unsaved = describeUnsavedData([
+    ...(pods?.flush({ isFinal: true }) ?? []),
+    ...failed.map(({ pod, reason }) => ({ pod, error: { message: reason } })),
+  ]);
+  if (unsaved) throw new UserError(`${unsaved}. Fix that and try again, or add --force to stop without this data`);
+  return failures.map(({ pod, reason }) => `pod ${pod} could not be asked to save before its stop signal (${reason})`);
+}
+
+function stopSavedPods(
   plane: PlaneWith<"config" | "storage" | "time" | "components" | "lifecycle">,
   query: URLSearchParams,
 ): Promise<StopResponse> {
-  // The data of a cluster in memory ends with it.
-  if (plane.storage.kind === "memory") return Promise.resolve({});
-  const graceful = query.get("force") !== "true";
-  const unsaved = graceful && describeUnsavedData(plane.components.pods?.flush({ isFinal: true }));
-  if (unsaved) throw new UserError(`${unsaved}. Fix that and try again, or add --force to stop without this data`);
+  const graceful = !isForced(query);
   if (query.get("delete") === "true") plane.lifecycle.keepsData = false;
   return stopPods(plane, { graceful }).then((stopped) => {
     const loss = describeDataLoss(stopped);
@@ -52,23 +64,24 @@ export const lifecycleRoutes = (plane: ControlPlane, lifecycle: ClusterOptions["
         },
         "GET stop": {
           namesCauses: "never",
-          handle: async () => ({
-            message: plane.storage.kind === "state-folder" ? describeShutdownWait(plane) : undefined,
-          }),
+          async handle() {
+            if (plane.storage.kind !== "state-folder") return {};
+            return { message: describeShutdownWait(plane, plane.components.pods?.launchers.listSavers()) };
+          },
         },
         "POST stop": {
           namesCauses: "never",
-          async handle(query) {
+          async handle(query, _body, { signal }) {
             const notices = [plane.config.realImages?.usage.describeUnmatched(plane.api.informers)];
             let response: Promise<StopResponse> | undefined;
-            const stop = (notice?: string): Promise<void> => {
+            const stop = async (notice?: string): Promise<void> => {
               notices.push(notice);
-              response = saveAndStopPods(plane, query);
+              // The data of a cluster in memory ends with it.
+              if (plane.storage.kind === "memory") return;
+              if (!isForced(query)) notices.push(...(await saveBeforeStop(plane, signal)));
+              response = stopSavedPods(plane, query);
               // The response reports a failure.
-              return response.then(
-                () => {},
-                () => {},
-              );
+              await response.catch(() => {});
             };
             await lifecycle
               .stop(stop)

@@ -277,7 +277,7 @@ export interface ClusterOptions extends ServiceAccountOptions {
    */
   readonly lifecycle?: {
     status(): Promise<object>;
-    /** Call `stopPods` last, and await it. It throws, and leaves them running, if a pod's data cannot be saved. `mockube down` prints `notice`. */
+    /** Call `stopPods` last, and await it. It rejects, and leaves them running, if a pod's data cannot be saved. `mockube down` prints `notice`. */
     stop(stopPods: (notice?: string) => void | Promise<void>): Promise<void>;
     /** Called if the cluster has stopped although a pod could not save its data in time. Default: `onNotice`. */
     onDataLost?(message: string): void;

@@ -13,7 +13,7 @@ import type { Client, Informers } from "../../client/index.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import type { DnsResponder } from "../../dns/index.js";
 import type { FirstStart } from "../../kubelet/pod/first-start.js";
-import type { KilledContainer } from "../../runtimes/oci/shutdown.js";
+import type { KilledContainer } from "../../runtimes/common/shutdown.js";
 import type { ApiServer } from "../../server/apiserver.js";
 import type { AuditBroadcaster } from "../../server/audit/broadcaster.js";
 import type { AuditSink } from "../../server/audit/recorder.js";
@@ -191,7 +191,7 @@ export interface StoppedPods {
   readonly uninitialised: readonly FirstStart[];
   /** What simulated programs could not save. */
   readonly unsaved: readonly UnsavedData[];
-  /** Describes the failed hooks of simulated containers, and the work that will run again. */
+  /** Describes the failed hooks of simulated containers, the processes out of reach, and the work that will run again. */
   readonly notices: readonly string[];
 }
 

@@ -1,11 +1,15 @@
 /** Reports the pods whose programs could not save their data before the cluster was stopped or copied. */
 
 import { bareInternalError } from "../../server/errors.js";
-import type { UnsavedData } from "../../simulation/container/index.js";
 import { notify } from "../options/notify.js";
 import type { PlaneWith } from "../plane/types.js";
 
 const MAX_NAMED_PODS = 10;
+
+interface UnsavedData {
+  readonly pod: string;
+  readonly error: { readonly message: string };
+}
 
 /** Returns undefined if all data was saved. */
 export function describeUnsavedData(unsaved: readonly UnsavedData[] = []): string | undefined {

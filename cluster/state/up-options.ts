@@ -25,13 +25,15 @@ export interface UpOptionsRecord {
   readonly saved?: FlagValues;
   /** The settings of the most recent start, including those that the cluster was created with. */
   readonly settings?: StartSettings;
+  /** The images that the last config file mapped, and its path unless it was piped. Only the user's --config reads that file. */
+  readonly mappings?: { readonly images: readonly string[]; readonly file?: string | undefined } | undefined;
 }
 
 export const hasCluster = (folder: string | undefined): boolean =>
   folder !== undefined && existsSync(path.join(folder, "store.db"));
 
 /** mockube 1.x stored the option `program` as `image`. */
-function migrate({ lastStart, saved, settings }: UpOptionsRecord): UpOptionsRecord {
+function migrate({ lastStart, saved, settings, mappings }: UpOptionsRecord): UpOptionsRecord {
   const rename = (key: string): FlagKey => (key === "image" ? "program" : key) as FlagKey;
   const renameKeys = <T extends object>(values: T): T =>
     Object.fromEntries(Object.entries(values).map(([key, value]) => [rename(key), value])) as T;
@@ -43,6 +45,8 @@ function migrate({ lastStart, saved, settings }: UpOptionsRecord): UpOptionsReco
       digests: renameKeys(settings.digests),
       unknown: settings.unknown?.map(rename),
     },
+    // 2.1 recorded the mappings only with their start.
+    mappings: mappings ?? (lastStart.run && { images: lastStart.run.map(({ image }) => image) }),
   };
 }
 

@@ -247,6 +247,10 @@ export const FINDINGS = {
     ["warning"],
     "A [privileged container](real-images.md#kernel-settings) on the node has written a value that a kernel would refuse.",
   ),
+  UnfinishedSetup: finding(
+    ["warning"],
+    "[A server of your machine](local-programs.md#a-server-of-your-machine) runs on data whose first start was killed or has failed.",
+  ),
   UnusedMapping: finding(["note"], "An image is mapped to a local program, but no container has started with it."),
   UnusedRealImage: finding(["note"], "A name in `--real-images` has matched no container since the cluster started."),
   BesideSimulation: finding(

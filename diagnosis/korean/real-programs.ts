@@ -29,6 +29,12 @@ export const REAL_PROGRAMS: Readonly<Record<string, string>> = {
   "a driver needs a real server. To run this machine's (Linux only), add {0} to the run option, without a command. Or use the real image (--real-images)":
     "드라이버에는 실제 서버가 필요합니다. 이 머신의 서버를 실행하려면(Linux 전용) run 옵션에 {0}을(를) 명령 없이 추가하세요. 실제 이미지를 사용할 수도 있습니다 (--real-images)",
   "its image is {0}, but this machine has {1}": "이미지는 {0}이지만 이 머신에 설치된 것은 {1}입니다",
+  "the first start of the server in container {0} of pod {1} did not finish, so a database, a user or the work of an init script may be missing":
+    "파드 {1}의 컨테이너 {0}에서 서버의 첫 시작이 끝나지 않아 데이터베이스나 사용자, 초기화 스크립트의 결과가 없을 수 있습니다",
+  "that start was killed or has failed, and as in the image, the entry point sets up only a new volume":
+    "그 시작은 강제 종료되었거나 실패했으며, 이미지에서와 마찬가지로 엔트리포인트는 새 볼륨만 초기화합니다",
+  "the evidence is {0}, which you can remove once the data is complete":
+    "근거는 {0}이며, 데이터가 완전해지면 이 파일을 지워도 됩니다",
   "its command line is: {0}": "실행되는 명령줄: {0}",
   "the image's entry point did not run": "이미지의 엔트리포인트는 실행되지 않았습니다",
   "it is mapped to a local program, but no container has started with it since then":

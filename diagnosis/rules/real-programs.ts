@@ -71,6 +71,23 @@ const checkSysctls = (realRun: RealRun | undefined): OwnFinding[] =>
       message: say`${name} was set to ${value}, which a real node refuses, because it is not a whole number`,
     }));
 
+function checkSetup(context: CheckContext, { metadata }: Pod, container: string): OwnFinding[] {
+  const { uid = "", name } = metadata;
+  const mark = context.standInOf(uid, container)?.unfinishedSetupMark;
+  if (mark === undefined) return [];
+  return [
+    {
+      severity: "warning",
+      code: "UnfinishedSetup",
+      message: say`the first start of the server in container ${container} of pod ${name} did not finish, so a database, a user or the work of an init script may be missing`,
+      facts: [
+        say`that start was killed or has failed, and as in the image, the entry point sets up only a new volume`,
+        say`the evidence is ${mark}, which you can remove once the data is complete`,
+      ],
+    },
+  ];
+}
+
 export const checkRealPrograms: CheckRule = (context, subject) => {
   const findings = new Map<string, OwnFinding>();
   for (const pod of podsOf(context.informers, subject)) {
@@ -79,8 +96,11 @@ export const checkRealPrograms: CheckRule = (context, subject) => {
       const { name } = container;
       const description = describeProgram(context, pod, container);
       if (!description) continue;
-      for (const finding of checkSysctls(context.realRunOf(metadata.uid ?? "", name)))
-        findings.set(inEnglish(finding.message), finding);
+      const problems = [
+        ...checkSysctls(context.realRunOf(metadata.uid ?? "", name)),
+        ...checkSetup(context, pod, name),
+      ];
+      for (const finding of problems) findings.set(inEnglish(finding.message), finding);
       findings.set(name, {
         severity: "note",
         code: "RealProgram",

@@ -23,7 +23,7 @@ const MIN_ROUND_MS = 10;
 export interface GracefulStopTerms {
   /** The time limit for all hooks and grace periods together. It shortens longer grace periods. */
   readonly limitMs: number;
-  /** Once this signal aborts, each real container has two more seconds. A quick stop aborts it from the start. */
+  /** Once this signal aborts, each real process has two more seconds. A quick stop aborts it from the start. */
   readonly cutShort: AbortSignal;
 }
 

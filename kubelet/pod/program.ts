@@ -3,11 +3,12 @@ import type {
   IdleProgram,
   OnSkipped,
   RunningContainer,
+  ShutdownTerms,
   SimulatedContainer,
 } from "../../simulation/container/index.js";
 import type { FirstStart } from "./first-start.js";
 import type { ProgramExit, ProgramState } from "./program-state.js";
-import type { RealContainer, ShutdownTerms } from "./real-runtime.js";
+import type { RealContainer } from "./real-runtime.js";
 import type { SkippedCommand, SkipSource } from "./skips.js";
 import type { StartInputs } from "./start-inputs.js";
 

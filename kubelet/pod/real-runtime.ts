@@ -2,7 +2,13 @@
 
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import type { ContainerConfig, Place, RunningContainer, SharedSysctls } from "../../simulation/container/index.js";
+import type {
+  ContainerConfig,
+  Place,
+  RunningContainer,
+  SharedSysctls,
+  ShutdownTerms,
+} from "../../simulation/container/index.js";
 
 export interface StoredImage {
   /** The name with its digest, as in the `imageID` of a container status. */
@@ -41,16 +47,6 @@ export interface RealContainerRequest {
   onImageRemoved(): void;
   /** Called whenever its /dev/shm is found to hold more than a node allows. */
   onLargeSharedMemory?(): void;
-}
-
-/** What is left to do for a container whose kubelet has stopped. */
-export interface ShutdownTerms {
-  /** In real time. */
-  readonly graceMs: number;
-  /** Among the containers of a pod, those with a lower number exit before this one gets its signal. */
-  readonly order: number;
-  /** The signal aborts when the hook is no longer awaited. */
-  preStop(signal: AbortSignal): Promise<unknown>;
 }
 
 export interface ContainerUser {

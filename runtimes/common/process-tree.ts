@@ -103,6 +103,14 @@ export function sampleProcesses(pids: readonly number[]): ProcessSample {
   };
 }
 
+/** Whether a thread runs or waits for a disk. Works only on Linux. */
+export const hasBusyThread = (pids: readonly number[]): boolean =>
+  pids.some((pid) => readProcFolder(`/proc/${pid}/task`).some(({ state }) => /^[RD]/.test(state)));
+
+/** A signal to the group would also find zombies, which some containers never reap. */
+export const isGroupAlive = (leader: number): boolean =>
+  listProcesses().some(({ group, state }) => group === leader && !/^[ZX]/.test(state));
+
 /** Lists the command lines of the processes that lead a group. */
 export function listCommandLines(): { readonly parent: number; readonly words: readonly string[] }[] {
   if (process.platform === "linux") {

@@ -13,7 +13,7 @@ import { toVolumeMount, type VolumeMount } from "../common/volumes.js";
 import { DATA_VARIABLES, type RunContainer, type RunFile, type RunImage, type RunMount } from "./messages.js";
 
 /** What reports show of a process that has started. */
-export type StartedProgram = Pick<StandIn, "commandLine" | "otherRelease">;
+export type StartedProgram = Pick<StandIn, "commandLine" | "otherRelease" | "unfinishedSetupMark">;
 
 /** A running container whose program is a local process. */
 export interface RunContainerState {
@@ -26,6 +26,7 @@ export interface RunContainerState {
   readonly image?: StandInImage;
   /** The VOLUMEs of a server's image. */
   readonly imageVolumes?: readonly RunMount[] | undefined;
+  /** A later call adds to an earlier one. */
   onStarted?(started: StartedProgram): void;
 }
 

@@ -1,11 +1,14 @@
 /**
- * Pauses and awaits the local processes of all launchers of a cluster. There is a launcher for each mapped image, and
+ * Pauses and stops the local processes of all launchers of a cluster. There is a launcher for each mapped image, and
  * for each `mockube run`.
  */
 
-import type { KilledContainer } from "../oci/shutdown.js";
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
+import { baseNameOf } from "../../api/machinery/image-reference.js";
+import type { KilledContainer } from "../common/shutdown.js";
 import { LAUNCHER_TIMEOUT_MS, type LauncherLink, waitForLauncher } from "./link.js";
-import type { RunContainer } from "./messages.js";
+import type { RunContainer, SaveFailure } from "./messages.js";
+import { StoppingProcess } from "./stopping-process.js";
 
 interface LauncherTerms {
   /** What the launcher runs, such as `image shop`. */
@@ -26,6 +29,18 @@ const listWritableVolumes = ({ mounts }: RunContainer): string[] =>
 const podNameOf = ({ image, pod }: RunContainer, namespace?: string): string =>
   `${image?.namespace ?? namespace}/${pod}`;
 const isWriter = (container: RunContainer): boolean => listWritableVolumes(container).length > 0;
+
+const REDIS_IMAGES = new Set(["redis", "valkey"]);
+const maySaveKeys = (container: RunContainer): boolean =>
+  isWriter(container) && container.image !== undefined && REDIS_IMAGES.has(baseNameOf(container.image.reference));
+
+/** The local processes of a cluster whose kubelets have stopped. */
+export interface StoppingProcesses {
+  /** Those that get their pod's grace period. */
+  listHandedOver(): StoppingProcess[];
+  /** Call this once those have exited or been killed. Resolves when no process is left, to the others that were killed. */
+  whenExited(): Promise<KilledContainer[]>;
+}
 
 export class Launchers {
   /** Whether a local process has had a stored volume. */
@@ -79,17 +94,62 @@ export class Launchers {
     };
   }
 
-  /** Waits for the processes to exit, after the kubelets have stopped. Returns the processes that had to be killed. */
-  async whenExited(): Promise<KilledContainer[]> {
-    const killed: KilledContainer[] = [];
-    const exits = [...this.links].map(async ([link, { namespace }]) => {
-      for (const container of await link.whenExited()) {
-        const podName = podNameOf(container, namespace);
-        killed.push({ podName, hasData: isWriter(container), cause: "cutShort" });
-      }
+  private listPods(isSelected: (container: RunContainer) => boolean): string[] {
+    return [...this.links].flatMap(([link, { namespace }]) =>
+      link.containers.filter(isSelected).map((container) => podNameOf(container, namespace)),
+    );
+  }
+
+  /** The pods for which the graceful stop of a saved cluster would wait, as `namespace/name`. */
+  listWriters(): string[] {
+    return this.listPods(isWriter);
+  }
+
+  /** The pods that `saveBeforeStop` would ask. */
+  listSavers(): string[] {
+    return this.listPods(maySaveKeys);
+  }
+
+  /** Has each Redis and Valkey save its keys, however long that takes. Resolves to those that have not. */
+  async saveBeforeStop(): Promise<(SaveFailure & { readonly pod: string })[]> {
+    const saves = [...this.links].map(async ([link, { namespace }]) => {
+      const failures = await link.saveData(maySaveKeys, { isFinal: true });
+      return failures.map(({ container, ...failure }) => ({ ...failure, pod: podNameOf(container, namespace) }));
     });
-    await Promise.all(exits.map(waitForLauncher));
-    return killed;
+    return (await Promise.all(saves)).flat();
+  }
+
+  /**
+   * Call this as the kubelets stop. With `isGraceful`, they hand over the processes with a writable volume. Any other has
+   * two seconds from the end of its container.
+   */
+  beginStop({ isGraceful }: { readonly isGraceful: boolean }): StoppingProcesses {
+    const links = [...this.links];
+    const handedOver = new Map<RunContainer, StoppingProcess>();
+    for (const [link, { namespace }] of isGraceful ? links : [])
+      link.takeOver = (container, process) => {
+        if (isWriter(container))
+          handedOver.set(container, new StoppingProcess(podNameOf(container, namespace), link, process));
+        return handedOver.has(container);
+      };
+
+    const exits = links.flatMap(([link, { namespace }]) =>
+      link.listExits().map((exit) => ({ ...exit, podName: podNameOf(exit.container, namespace) })),
+    );
+    const findKill = async ({ container, exited, podName }: (typeof exits)[number]): Promise<KilledContainer[]> => {
+      const stopping = handedOver.get(container);
+      if (stopping?.isOutOfReach) return [];
+      const isKilled = (await waitForLauncher(exited)) && (await exited) === SIGKILL_EXIT_CODE;
+      if (!isKilled || stopping?.hasExpectedKill) return [];
+      return [{ podName, hasData: isWriter(container), cause: stopping ? "outside" : "cutShort" }];
+    };
+    return {
+      listHandedOver: () => [...handedOver.values()],
+      async whenExited() {
+        for (const [link] of links) link.takeOver = undefined;
+        return (await Promise.all(exits.map(findKill))).flat();
+      },
+    };
   }
 
   /** Call this after `whenExited`, before the volumes are replaced. It rejects if a process could still write to them. */
@@ -107,8 +167,11 @@ export class Launchers {
     const links = [...this.links].flatMap(([link, { hasServers }]) =>
       hasServers && link.processCount > 0 ? link : [],
     );
-    for (const problem of await Promise.all(links.map((link) => link.saveData())))
-      if (problem) notify(`${problem}, so a copy lacks the writes since its last save`);
+    const failures = await Promise.all(links.map((link) => link.saveData(maySaveKeys, { isFinal: false })));
+    for (const { container, reason } of failures.flat())
+      notify(
+        `pod ${container.pod} could not save its data (${reason}), so a copy lacks the writes since its last save`,
+      );
   }
 
   /**

@@ -6,7 +6,7 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
-import type { ProcessSample } from "../../simulation/container/index.js";
+import type { ProcessSample, ShutdownTerms } from "../../simulation/container/index.js";
 import { hasVolumeIn } from "../common/copy-pauses.js";
 import type {
   CommandAction,
@@ -15,13 +15,17 @@ import type {
   FromProcess,
   ProcessExit,
   RequestedPort,
+  RequestOutcome,
   RunContainer,
+  SaveFailure,
   ShownCommand,
   ToProcess,
 } from "./messages.js";
 
 /** How long the cluster waits for a launcher, which its user may have suspended with Ctrl-Z. */
 export const LAUNCHER_TIMEOUT_MS = 10_000;
+
+const NO_ANSWER = "the process that started the program does not answer";
 
 /** Resolves to whether `work` has finished in time. */
 export async function waitForLauncher(work: Promise<unknown>): Promise<boolean> {
@@ -36,9 +40,24 @@ export interface ProcessHandlers {
   onListening(ports: readonly number[]): void;
   onSampled(sample: ProcessSample | undefined): void;
   onOutput(stream: "stdout" | "stderr", bytes: Buffer): void;
+  onUnfinishedSetup(mark: string | undefined): void;
+  onOutsideSignal(): void;
   onExit(exit: ProcessExit): void;
   connect(address: string, port: number): Promise<Duplex>;
   queryDns(query: Buffer): Promise<Uint8Array | undefined>;
+}
+
+/** What the container of a local process hands over to a graceful stop. */
+export interface HandedProcess {
+  /** The ID that messages about it carry. */
+  readonly start: number;
+  readonly terms: ShutdownTerms;
+  readonly stopSignal: NodeJS.Signals;
+  readonly exited: Promise<unknown>;
+  hasOutsideSignal(): boolean;
+  isRunning(): Promise<boolean>;
+  /** Ends its container, after which the process has two seconds, as in a quick stop. */
+  abandon(): void;
 }
 
 /** The launcher's connection to the cluster. */
@@ -61,8 +80,11 @@ interface LauncherLinkOptions {
 interface StartedProcess {
   readonly container: RunContainer;
   readonly handlers: ProcessHandlers;
-  readonly exited: PromiseWithResolvers<void>;
-  exitCode?: number;
+  readonly exited: PromiseWithResolvers<number>;
+}
+
+interface UnsavedProcess extends SaveFailure {
+  readonly container: RunContainer;
 }
 
 export class LauncherLink {
@@ -72,7 +94,7 @@ export class LauncherLink {
   /** A callback for each client that waits to connect to a process. Passing undefined refuses the client. */
   private readonly pendingConnections = new Map<number, (tunnel: Duplex | undefined) => void>();
   /** A callback for each request that the launcher answers with `done`. */
-  private readonly pendingRequests = new Map<number, (problem?: string) => void>();
+  private readonly pendingRequests = new Map<number, (outcome: RequestOutcome) => void>();
   private readonly commands = new Map<number, (event: ExecEvent) => void>();
   private lastId = 0;
   private sentPorts: readonly number[] | undefined;
@@ -85,6 +107,8 @@ export class LauncherLink {
   onAbandoned: ((containers: readonly RunContainer[]) => void) | undefined;
   /** While this is set, it gets each exit, and decides when to report it. */
   holdExit: ((container: RunContainer, report: () => void) => void) | undefined;
+  /** Set during a graceful stop. Returns whether that takes the process. */
+  takeOver: ((container: RunContainer, process: HandedProcess) => boolean) | undefined;
 
   constructor(private readonly options: LauncherLinkOptions) {
     this.send = options.send;
@@ -112,7 +136,7 @@ export class LauncherLink {
   start(container: RunContainer, handlers: ProcessHandlers): number {
     const start = ++this.lastId;
     if (container.mounts.some(({ kind }) => kind === "folder")) this.onStartWithVolumes?.();
-    this.processes.set(start, { container, handlers, exited: Promise.withResolvers<void>() });
+    this.processes.set(start, { container, handlers, exited: Promise.withResolvers<number>() });
     this.sendPorts();
     this.send({ type: "start", start, container });
     return start;
@@ -151,27 +175,44 @@ export class LauncherLink {
    */
   pause(folder: string): { readonly paused: Promise<string | undefined>; resume(): void } {
     return {
-      paused: this.request((id) => ({ type: "pause", id, folder })),
+      paused: this.request((id) => ({ type: "pause", id, folder })).then(({ problem }) => problem),
       resume: () => this.send({ type: "resume" }),
     };
   }
 
-  /** Resolves to the reason if a server has not saved its data. */
-  saveData(): Promise<string | undefined> {
-    return this.request((id) => ({ type: "save", id }));
+  /** Asks the servers in these containers to save, and resolves to those that have not. */
+  async saveData(
+    isSelected: (container: RunContainer) => boolean,
+    { isFinal }: { readonly isFinal: boolean },
+  ): Promise<UnsavedProcess[]> {
+    const selected = [...this.processes].filter(([, { container }]) => isSelected(container));
+    if (selected.length === 0) return [];
+    // A save has no time limit here, so a suspended launcher must be found first.
+    if (!(await waitForLauncher(this.request((id) => ({ type: "ping", id })))))
+      return selected.map(([, { container }]) => ({ container, reason: NO_ANSWER }));
+    const saves = selected.map(async ([start, { container }]) => {
+      const { unsaved } = await this.request((id) => ({ type: "save", start, id, isFinal }));
+      return unsaved ? [{ ...unsaved, container }] : [];
+    });
+    return (await Promise.all(saves)).flat();
+  }
+
+  /** Resolves to false if the process has not started yet. */
+  async beginGracePeriod(start: number): Promise<boolean> {
+    const { problem } = await this.request((id) => ({ type: "grace", start, id }));
+    return problem === undefined;
   }
 
   async setFrozen(start: number, isFrozen: boolean): Promise<void> {
     const reply = this.request((id) => ({ type: "freeze", start, id, isFrozen }));
-    const problem = (await waitForLauncher(reply))
-      ? await reply
-      : "the process that started the program does not answer";
+    const problem = (await waitForLauncher(reply)) ? (await reply).problem : NO_ANSWER;
     if (problem) throw new Error(problem);
   }
 
-  private request(describe: (id: number) => ToProcess): Promise<string | undefined> {
+  private request(describe: (id: number) => ToProcess): Promise<RequestOutcome> {
+    if (this.isClosed) return Promise.resolve({});
     const id = ++this.lastId;
-    const reply = new Promise<string | undefined>((resolve) => this.pendingRequests.set(id, resolve));
+    const reply = new Promise<RequestOutcome>((resolve) => this.pendingRequests.set(id, resolve));
     this.send(describe(id));
     return reply.finally(() => this.pendingRequests.delete(id));
   }
@@ -189,11 +230,9 @@ export class LauncherLink {
     };
   }
 
-  /** Resolves once the current processes have exited, to the containers whose process was killed. */
-  async whenExited(): Promise<RunContainer[]> {
-    const current = [...this.processes.values()];
-    await Promise.all(current.map(({ exited }) => exited.promise));
-    return current.flatMap(({ container, exitCode }) => (exitCode === SIGKILL_EXIT_CODE ? container : []));
+  /** Lists the current processes, each with the promise of its exit code. */
+  listExits(): { readonly container: RunContainer; readonly exited: Promise<number> }[] {
+    return [...this.processes.values()].map(({ container, exited }) => ({ container, exited: exited.promise }));
   }
 
   sendPorts(): void {
@@ -210,7 +249,7 @@ export class LauncherLink {
         this.takeTunnelCallback(message.id)?.(undefined);
         break;
       case "done":
-        this.pendingRequests.get(message.id)?.(message.problem);
+        this.pendingRequests.get(message.id)?.(message);
         break;
       case "command":
         this.commands.get(message.id)?.(message.event);
@@ -230,6 +269,12 @@ export class LauncherLink {
       case "sampled":
         handlers?.onSampled(message.sample);
         break;
+      case "setup":
+        handlers?.onUnfinishedSetup(message.mark);
+        break;
+      case "signalled":
+        handlers?.onOutsideSignal();
+        break;
       case "output":
         handlers?.onOutput(message.stream, Buffer.from(message.bytes, "base64"));
         break;
@@ -248,9 +293,8 @@ export class LauncherLink {
       return;
     }
     this.processes.delete(start);
-    started.exitCode = exit.code;
     started.handlers.onExit(exit);
-    started.exited.resolve();
+    started.exited.resolve(exit.code);
   }
 
   private async answerDnsQuery(start: number, id: number, query: Buffer): Promise<void> {
@@ -268,7 +312,7 @@ export class LauncherLink {
     this.options.onClose();
     this.onAbandoned?.(this.containers);
     for (const refuse of this.pendingConnections.values()) refuse(undefined);
-    for (const resolve of this.pendingRequests.values()) resolve();
+    for (const resolve of this.pendingRequests.values()) resolve({});
     for (const onEvent of this.commands.values()) onEvent({ kind: "exit", code: SIGKILL_EXIT_CODE });
     for (const start of this.processes.keys()) this.reportExit(start, { code });
   }

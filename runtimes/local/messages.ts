@@ -113,6 +113,13 @@ export interface ProcessExit {
   readonly terminationMessage?: string | undefined;
 }
 
+/** Why a Redis or Valkey has not saved its keys. */
+export interface SaveFailure {
+  readonly reason: string;
+  /** Set if mockube could not ask, as with an unknown password. The server may still save at its stop signal. */
+  readonly wasNotAsked?: boolean;
+}
+
 export interface RequestedPort {
   readonly port: number;
   /** Whether the container or a Service declares the port. */
@@ -149,8 +156,15 @@ export type ToProcess =
    * pause has had a `resume`. Pauses of different folders do not overlap.
    */
   | { readonly type: "pause"; readonly id: number; readonly folder: string }
-  /** Has the servers write what they have only in memory. The launcher replies with `done`. */
-  | { readonly type: "save"; readonly id: number }
+  /**
+   * Has a Redis or Valkey write what it has only in memory. The launcher replies with `done`. A final save, before a stop,
+   * takes as long as it needs, and is also asked of a frozen server.
+   */
+  | { readonly type: "save"; readonly start: number; readonly id: number; readonly isFinal: boolean }
+  /** Thaws the process, and lets its group run until `crash`. The launcher replies with `done`. */
+  | { readonly type: "grace"; readonly start: number; readonly id: number }
+  /** The launcher replies with `done`. */
+  | { readonly type: "ping"; readonly id: number }
   | { readonly type: "resume" }
   /** The launcher replies with `sampled`. */
   | { readonly type: "sample"; readonly start: number }
@@ -162,14 +176,23 @@ export type ToProcess =
   /** A DNS response in base64; absent if there was none. */
   | { readonly type: "answer"; readonly id: number; readonly message?: string | undefined };
 
+export interface RequestOutcome {
+  /** What the processes have failed to do. */
+  readonly problem?: string | undefined;
+  readonly unsaved?: SaveFailure | undefined;
+}
+
 /** Messages from the launcher to the cluster. */
 export type FromProcess =
   | { readonly type: "started"; readonly start: number; readonly shown?: ShownCommand | undefined }
   | { readonly type: "listening"; readonly start: number; readonly ports: readonly number[] }
+  /** `mark` is the file that shows that a server's first start did not finish. It is absent once that file is gone. */
+  | { readonly type: "setup"; readonly start: number; readonly mark?: string | undefined }
   /** `sample` is absent until the process runs. */
   | { readonly type: "sampled"; readonly start: number; readonly sample?: ProcessSample | undefined }
-  /** Answers a `pause`, a `save` or a `freeze`. `problem` says what the processes have failed to do. */
-  | { readonly type: "done"; readonly id: number; readonly problem?: string | undefined }
+  | ({ readonly type: "done"; readonly id: number } & RequestOutcome)
+  /** The process has probably received its stop signal from outside, as when systemd signals a whole service. */
+  | { readonly type: "signalled"; readonly start: number }
   | { readonly type: "command"; readonly id: number; readonly event: ExecEvent }
   /** The launcher is about to exit, and starts no further process. */
   | { readonly type: "detach" }

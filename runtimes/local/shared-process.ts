@@ -6,8 +6,16 @@
  */
 
 import type { Duplex } from "node:stream";
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import type { Pod } from "../../client/api.js";
-import type { ContainerConfig, ProcessControl, ProcessSample, Signal } from "../../simulation/container/index.js";
+import type {
+  ContainerConfig,
+  ContainerProcess,
+  ProcessControl,
+  ProcessSample,
+  ShutdownTerms,
+  Signal,
+} from "../../simulation/container/index.js";
 import { tryCall } from "../../simulation/errors.js";
 import { pipeBothWays } from "../common/pipe.js";
 import { recordConnection, recordDriver } from "../common/record-connection.js";
@@ -37,6 +45,7 @@ interface SharedProcessOptions {
 interface RunMember extends RunContainerState {
   /** Exits the container's program with this code. */
   end(code: number): void;
+  readonly ended: Promise<number>;
 }
 
 /** The container whose environment and files the user's process currently uses. */
@@ -59,6 +68,9 @@ interface ProcessOwner {
   readonly sampleWaiters: ((sample: ProcessSample | undefined) => void)[];
   /** The process is being stopped for a pod with a newer template. The owner's container keeps running. */
   isReplaced?: boolean;
+  hasOutsideSignal?: boolean;
+  /** Set once the cluster's stop has taken the process over. */
+  isHandedOver?: boolean;
 }
 
 /** How often to poll for changed files and ports, in real time. */
@@ -117,7 +129,7 @@ export class SharedProcess {
     });
   }
 
-  get control(): ProcessControl | undefined {
+  private get control(): ProcessControl | undefined {
     const { link, hasOneContainer } = this.options;
     return this.owner && hasOneContainer
       ? controlProcess({ link, start: this.owner.start, process: this.owner.member.process })
@@ -135,14 +147,14 @@ export class SharedProcess {
     if (this.options.link.isClosed) return 0;
 
     const { promise: ended, resolve: end } = Promise.withResolvers<number>();
-    const member: RunMember = { ...container, end };
+    const member: RunMember = { ...container, end, ended };
     this.forwardSignals(member);
     const stopRelay = process.machine.network.relay((port, isLocal, from) =>
       this.requestTunnel(member, port, isLocal ? undefined : from),
     );
 
     this.members.add(member);
-    config.onProcess?.(this);
+    config.onProcess?.(this.viewFor(member));
     this.timer ??= setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
     this.stopOutdatedOwner(member);
     this.chooseOwner();
@@ -154,6 +166,36 @@ export class SharedProcess {
       stopRelay();
       this.remove(member);
     }
+  }
+
+  private viewFor(member: RunMember): ContainerProcess {
+    const findControl = (): ProcessControl | undefined => this.control;
+    return {
+      listensOn: (port) => this.listensOn(port),
+      sample: () => this.sample(),
+      get control() {
+        return findControl();
+      },
+      offerToStop: (terms) => this.handOver(member, terms),
+    };
+  }
+
+  /** Only the owner hands the process over. The other containers end with their kubelets. */
+  private handOver(member: RunMember, terms: ShutdownTerms): boolean {
+    const { owner } = this;
+    if (owner?.member !== member) return false;
+    owner.isHandedOver = this.options.link.takeOver?.(owner.description, {
+      start: owner.start,
+      terms,
+      stopSignal: `SIG${stopSignalOf(member)}`,
+      exited: member.ended,
+      hasOutsideSignal: () => owner.hasOutsideSignal === true,
+      isRunning: async () => (await this.sample()) !== undefined,
+      abandon: () => member.end(SIGKILL_EXIT_CODE),
+    });
+    // The files of its volumes came from the kubelet.
+    if (owner.isHandedOver) clearInterval(this.timer);
+    return owner.isHandedOver === true;
   }
 
   private remove(member: RunMember): void {
@@ -239,6 +281,8 @@ export class SharedProcess {
         for (const each of this.members)
           if (!owner.isReplaced || templateHash(each) === templateHash(member)) writeLog(each, stream, bytes);
       }),
+      onUnfinishedSetup: whileOwned((_, unfinishedSetupMark) => member.onStarted?.({ unfinishedSetupMark })),
+      onOutsideSignal: whileOwned((owner) => (owner.hasOutsideSignal = true)),
       onExit: whileOwned((owner, exit) => this.handleExit(owner, exit)),
       async connect(address, port) {
         const { onAttempt } = member.config;
@@ -272,7 +316,7 @@ export class SharedProcess {
     this.signal(stopSignalOf(owner.member));
     const { terminationGracePeriodSeconds: seconds = 30 } = owner.member.pod.spec;
     owner.member.process.after(Number(seconds) * 1000, () => {
-      if (this.owner === owner) this.signal("KILL");
+      if (this.owner === owner && !owner.isHandedOver) this.signal("KILL");
     });
   }
 
@@ -309,19 +353,19 @@ export class SharedProcess {
   }
 
   private handleExit(
-    { member, isReplaced }: ProcessOwner,
+    { member, isReplaced, isHandedOver }: ProcessOwner,
     { code, startError, terminationMessage }: ProcessExit,
   ): void {
     this.owner = undefined;
     // The container exits with the process, unless the process was only stopped to move it to a newer pod.
-    if (!isReplaced) {
+    if (!isReplaced || isHandedOver) {
       if (startError) member.config.onLaunched?.(startError);
       if (terminationMessage) writeTerminationMessage(member, terminationMessage);
       this.members.delete(member);
       member.end(code);
     }
     this.options.onListening?.();
-    this.chooseOwner();
+    if (!isHandedOver) this.chooseOwner();
   }
 
   /** Tells the launcher where the process can connect to. */

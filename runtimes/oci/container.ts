@@ -11,18 +11,14 @@ import type { Pod } from "../../client/api.js";
 import { signalIfAlive } from "../../host/processes/kill-group.js";
 import { UserError } from "../../host/user-error.js";
 import { computeLimits } from "../../kubelet/launch-config/limits.js";
-import type {
-  ContainerUser,
-  RealContainer,
-  RealContainerRequest,
-  ShutdownTerms,
-} from "../../kubelet/pod/real-runtime.js";
+import type { ContainerUser, RealContainer, RealContainerRequest } from "../../kubelet/pod/real-runtime.js";
 import type {
   ContainerCommand,
   Place,
   ProcessSample,
   ProcessSession,
   ProcessStreams,
+  ShutdownTerms,
   Signal,
   WindowSize,
 } from "../../simulation/container/index.js";
@@ -32,6 +28,7 @@ import { runCommand } from "../common/commands.js";
 import type { PlannedMount } from "../common/description.js";
 import { readTerminationMessage } from "../common/files.js";
 import { listTrees, sampleProcesses, suspendProcesses } from "../common/process-tree.js";
+import type { StoppingContainer } from "../common/shutdown.js";
 import { listStoredVolumes, placeVolumes, toVolumeMount, updateVolume, type VolumeMount } from "../common/volumes.js";
 import { writeBundle } from "./bundle.js";
 import { ContainerCgroup } from "./cgroups/container.js";
@@ -50,7 +47,6 @@ import { makeMountsPrivate } from "./private-mounts.js";
 import { Runc, type RuncProcess } from "./runc.js";
 import type { SandboxSetup, SetupClient } from "./sandbox-setup.js";
 import { exceedsNodeLimit, hasLimitedSharedMemory } from "./shared-memory.js";
-import type { StoppingContainer } from "./shutdown.js";
 import { readReaction, type SignalDisposition, toSignalNumber } from "./signals.js";
 import type { ImageConfig, MountedImage } from "./store.js";
 import { ContainerStreams } from "./streams.js";

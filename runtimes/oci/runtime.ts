@@ -4,18 +4,17 @@ import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { UserError } from "../../host/user-error.js";
-import type { GracefulStopTerms } from "../../kubelet/containers/graceful-stop.js";
 import type { ComputeUsage } from "../../kubelet/metrics/usage.js";
 import type { RealContainer, RealContainerRequest, RealRuntime } from "../../kubelet/pod/real-runtime.js";
 import { waitAtMost } from "../../kubelet/pod/real-time.js";
 import { isInFolder, pauseTogether } from "../common/copy-pauses.js";
 import { matchesImage } from "../common/image-names.js";
+import type { KilledContainer, StoppingContainer } from "../common/shutdown.js";
 import { OciContainer } from "./container.js";
 import type { ClusterServices, ImageMachine, RuntimeContext } from "./context.js";
 import { RealNetwork } from "./network/index.js";
 import { Pauses } from "./pausing.js";
 import { RealPod } from "./pod.js";
-import { type KilledContainer, stopContainers } from "./shutdown.js";
 import type { PodmanStore } from "./store.js";
 import { checkSupport, listIgnoredFields } from "./support.js";
 import { StoredSysctls } from "./sysctls.js";
@@ -28,10 +27,13 @@ const KILL_TIMEOUT_MS = 10_000;
 const IGNORED_LIMITS_NOTICE =
   "the memory and CPU limits of real containers are ignored without --enforce-limits (enforceLimits)";
 
-interface StopSteps extends GracefulStopTerms {
-  /** Resolves to the containers that are still in their first start, with the time that each has left. */
-  awaitFirstStarts(mustStopNow: () => boolean): Promise<ReadonlyMap<object, number>>;
+export interface StopSteps {
+  /** A quick stop aborts it from the start, and ends the kubelets in the same turn. */
+  readonly cutShort: AbortSignal;
+  awaitFirstStarts(mustStopNow?: () => boolean): Promise<void>;
   stopKubelets(): Promise<void>;
+  /** Stops these containers together with the local programs. */
+  stopContainers(running: readonly StoppingContainer[]): Promise<KilledContainer[]>;
 }
 
 export class OciRuntime implements RealRuntime {
@@ -185,30 +187,24 @@ export class OciRuntime implements RealRuntime {
   }
 
   /** Stops the kubelets and their containers, and removes the sandboxes. New containers can start afterwards. */
-  async stopAll(terms: StopSteps): Promise<KilledContainer[]> {
-    const { limitMs, cutShort } = terms;
-    const startedAt = performance.now();
+  async stopAll(steps: StopSteps): Promise<KilledContainer[]> {
     const handOver = Promise.withResolvers<void>();
     this.handOver = handOver.promise;
     // After a signal to all processes, the kubelets must stop at once, or they would record the exits that it causes.
     const isSignalled = (): boolean => [...this.pods.values()].some((pod) => pod.listOutsideSignals().length > 0);
-    const starting = cutShort.aborted ? undefined : await terms.awaitFirstStarts(isSignalled);
+    if (!steps.cutShort.aborted) await steps.awaitFirstStarts(isSignalled);
 
     // The containers must end even if a kubelet has failed, so the kubelet's error is thrown last.
-    const kubelets = terms.stopKubelets();
+    const kubelets = steps.stopKubelets();
     await kubelets.catch(() => {});
-    // Simulated programs may have taken any time, but the servers keep their half of the limit.
-    const endsAt = Math.max(startedAt + limitMs, performance.now() + limitMs / 2);
     const all = [...this.containers.keys()];
     for (const container of all) if (!container.isRunning) container.kill();
     handOver.resolve();
     // A frozen server must be able to run its hook and save its data.
     await Promise.all(all.filter(({ isRunning }) => isRunning).map((container) => container.setFrozen(false)));
-    const killed = await this.context.pauses.whenUnpaused(() => {
-      const running = all.filter(({ isRunning }) => isRunning);
-      const leftMs = endsAt - performance.now();
-      return stopContainers(running, { limitMs: leftMs, cutShort, starting }, this.context.warn);
-    });
+    const killed = await this.context.pauses.whenUnpaused(() =>
+      steps.stopContainers(all.filter(({ isRunning }) => isRunning)),
+    );
     await waitAtMost(Promise.all(all.map(({ exited }) => exited)), KILL_TIMEOUT_MS);
     this.handOver = undefined;
 

@@ -11,8 +11,8 @@ import type { Program } from "../kernel/program.js";
 import type { Signal } from "../kernel/signals.js";
 import type { ByteSink } from "../kernel/streams/descriptor.js";
 import type { ContainerMemory } from "./carryover.js";
-import type { ObservedProcess, OnAssumption, OnSkipped } from "./evidence.js";
-import type { ProcessControl } from "./running.js";
+import type { OnAssumption, OnSkipped } from "./evidence.js";
+import type { ContainerProcess } from "./running.js";
 
 /** What the container's security context allows. */
 interface ContainerPrivileges {
@@ -69,7 +69,7 @@ interface ContainerCallbacks {
   /** Called when the process of a mapped or real image has started, or with the reason why it cannot. */
   onLaunched?(error?: string): void;
   /** Called when the container's real process is certain to be started. */
-  onProcess?(process: ObservedProcess & { readonly control?: ProcessControl | undefined }): void;
+  onProcess?(process: ContainerProcess): void;
   /** Called when a program opens a TCP port. */
   onListen?(): void;
   /** Called when a timer of a program fires, with how late it is. */
@@ -188,6 +188,8 @@ export interface StandIn {
   commandLine?: readonly string[];
   /** The release of the machine's server, if the image's tag names another one. */
   otherRelease?: string | undefined;
+  /** The file in the data of the machine's server which shows that its first start did not finish. */
+  unfinishedSetupMark?: string | undefined;
   /** Set if no process will start, because a kept cluster lacks its mapping. */
   readonly isHeld?: boolean;
   /** False while the process is known to have no TCP port. */

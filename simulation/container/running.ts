@@ -6,7 +6,7 @@ import type { Signal } from "../kernel/signals.js";
 import type { WindowSize } from "../kernel/streams/terminal.js";
 import type { ServerUnknowns } from "../kernel/supervision/servers.js";
 import type { ContainerLoss, ContainerMemory } from "./carryover.js";
-import type { InitScripts, OnSkipped, RunEvidence } from "./evidence.js";
+import type { InitScripts, ObservedProcess, OnSkipped, RunEvidence } from "./evidence.js";
 
 export interface RunningContainer {
   /** Resolves to the exit code of the container's main process. */
@@ -61,6 +61,23 @@ export interface ProcessControl extends Pick<RunningContainer, "setFrozen"> {
   ): ContainerCommand;
   /** Sends SIGKILL at once. The end of its container would first give it time to save its data. */
   crash(): void;
+}
+
+/** What is left to do for a container whose kubelet has stopped. */
+export interface ShutdownTerms {
+  /** In real time. */
+  readonly graceMs: number;
+  /** Among the containers of a pod, those with a lower number exit before this one gets its signal. */
+  readonly order: number;
+  /** The signal aborts when the hook is no longer awaited. */
+  preStop(signal: AbortSignal): Promise<unknown>;
+}
+
+/** The process of a real container or a local program, as its kubelet sees it. */
+export interface ContainerProcess extends ObservedProcess {
+  readonly control?: ProcessControl | undefined;
+  /** Offers a local process to the cluster's stop. If that takes it, its container must last until the process exits. */
+  offerToStop?(terms: ShutdownTerms): boolean;
 }
 
 /** What only a simulated container can do or tell. */

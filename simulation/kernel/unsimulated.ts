@@ -9,6 +9,9 @@ export const notSimulatedMessage = (what: string): string => `${what} is not sim
 export const unsimulatedOrUnknown = (what: string): string => `${notSimulatedMessage(what)}, or does not exist`;
 
 export const REAL_SERVER_ADVICE = "run a real server (see --real-images in mockube up --help)";
+/** A cluster whose servers were local programs cannot switch to real images. */
+export const REAL_DATA_ADVICE =
+  "run the server that wrote it. If that is this machine's, start the cluster again with the config file (--config) whose run option names this image";
 
 /** What a simulated database answers a real driver. With its packet's other fields, it must fit in 255 bytes. */
 export const DRIVER_REFUSAL = `${notSimulatedMessage("the wire protocol")}: use the command-line client in a pod, or run a real server (name its image in the run option, without a command, or in --real-images)`;

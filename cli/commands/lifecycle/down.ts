@@ -35,7 +35,7 @@ export function downCommand(): Command {
     )
     .option(
       "--force",
-      "stop even if the data of a pod cannot be saved, give real containers only two seconds, and kill a cluster that does not respond",
+      "stop even if the data of a pod cannot be saved, give real containers and local programs only two seconds, and kill a cluster that does not respond",
     )
     .option("-y, --yes", "delete without asking for confirmation")
     .addHelpText(

@@ -4,6 +4,7 @@ import type { Cluster, NodePool } from "../../../cluster/index.js";
 import { platformOf } from "../../../cluster/options/index.js";
 import { storageClassesFor } from "../../../controllers/volume/index.js";
 import { NODE_POOL_LABEL } from "../../../kubelet/node/pools.js";
+import { quoteForHostShell } from "../../../testing/process/shell-quote.js";
 import { advisedCommand } from "../../advice/advised-command.js";
 import { separateClusterCommand } from "../../advice/separate-cluster.js";
 import type { UpFlags, UpPlan } from "../../flags/up-plan.js";
@@ -13,6 +14,15 @@ export function ignoredInMemory({ specifiedFlags }: UpPlan): string[] {
   return (["state", "fsync"] as const)
     .filter((flag) => specifiedFlags[flag])
     .map((flag) => `--${flag} has no effect with --memory: nothing is kept`);
+}
+
+/** Returns a warning if the cluster's images were mapped in a config file that this start lacks. */
+export function missingMappings({ flags, record: { mappings } }: UpPlan): string[] {
+  if (!mappings || flags.run?.length) return [];
+  const config = mappings.file ? `--config ${quoteForHostShell(mappings.file)}` : "its config file (--config)";
+  return [
+    `this start does not run your programs for image ${mappings.images.join(" or ")}, because the run option is not saved. To run them, stop the cluster with \`${advisedCommand("down", { state: flags.state })}\`, and start it again with ${config}`,
+  ];
 }
 
 async function nodeCountWarning({ client }: Cluster, flags: UpFlags): Promise<string | undefined> {

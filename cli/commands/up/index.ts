@@ -46,7 +46,7 @@ import { pruneRegistry, registerCluster, unregisterCluster } from "../../selecti
 import type { ClusterStatus, StartReport } from "../../selection/status.js";
 import { findMissingClasses } from "../data/storage-classes.js";
 import { watchForMissingDefaultClass } from "./default-class-notice.js";
-import { ignoredByExistingCluster, ignoredEnvironment, ignoredInMemory } from "./ignored-flags.js";
+import { ignoredByExistingCluster, ignoredEnvironment, ignoredInMemory, missingMappings } from "./ignored-flags.js";
 import { readUpInputs, readUpRequest } from "./request.js";
 import { readRequestedSettings, withCreationSettings } from "./settings.js";
 import { UpShutdown } from "./shutdown.js";
@@ -249,7 +249,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined, releaseS
   shutdown.markReady(cluster, { ...status, settings });
   const report = { status, summary: await formatSummary(cluster, plan, status) };
   if (!launcher) printReport(report, flags, progress);
-  warn(...notices, ...anonymousAccessWarning(flags), ...ignoredFlags);
+  warn(...notices, ...anonymousAccessWarning(flags), ...ignoredFlags, ...missingMappings(plan));
   onNotice = warn;
   await warnAboutStorageClasses(plan, cluster, options);
   if (launcher && flags.memory) await warnOfOtherClusters(flags, status);

@@ -1,5 +1,5 @@
 /** Collects the inputs of `mockube up`: the command line, the config file, and the options of the previous start. */
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import path from "node:path";
 import type { Command } from "commander";
 import type { FlagValues } from "../../../cluster/options/flags/types.js";
@@ -21,7 +21,13 @@ async function readConfig(file: string | undefined): Promise<FlagValues | undefi
     : (await import("../../../cluster/options/config-file/read.js")).readConfigFile(file);
 }
 
-interface UpInputs extends Pick<UpRequest, "commandLine" | "config" | "state"> {
+/** Standard input, or a pipe such as a shell's `<(…)`, cannot be passed again. */
+function resolveConfigFile(file: string | undefined): string | undefined {
+  if (file === undefined || file === "-" || file.startsWith("/dev/")) return undefined;
+  return statSync(file, { throwIfNoEntry: false })?.isFile() ? path.resolve(file) : undefined;
+}
+
+interface UpInputs extends Pick<UpRequest, "commandLine" | "config" | "configFile" | "state"> {
   /** The config file's options, overridden by the command line. */
   readonly flags: FlagValues;
 }
@@ -31,11 +37,11 @@ export async function readUpInputs(command: Command, launcher: Launcher | undefi
   const config = await (launcher ? launcher.config : (takePassedConfig() ?? readConfig(command.opts().config)));
   const flags = overrideFlags(config ?? {}, commandLine);
   const state = flags.name === undefined ? (flags.state ?? DEFAULT_STATE_FOLDER) : namedClusterFolder(flags.name);
-  return { commandLine, config, state, flags };
+  return { commandLine, config, configFile: resolveConfigFile(command.opts().config), state, flags };
 }
 
 /** Adds what the state folder has recorded. Hold the start lock, so that no other start changes that. */
-export function readUpRequest({ commandLine, config, state, flags }: UpInputs): UpRequest {
+export function readUpRequest({ commandLine, config, configFile, state, flags }: UpInputs): UpRequest {
   if (flags.memory) return { commandLine, config, state, exists: false };
 
   const name = clusterNameOf(state);
@@ -49,5 +55,5 @@ export function readUpRequest({ commandLine, config, state, flags }: UpInputs): 
     throw new UserError(
       `cannot read the saved options of ${name ?? "the cluster"} from ${file}: fix or delete that file, or pass --config`,
     );
-  return { commandLine, config, state, name, exists, previous, isLocal: isLocalCluster(state) };
+  return { commandLine, config, configFile, state, name, exists, previous, isLocal: isLocalCluster(state) };
 }

@@ -8,6 +8,7 @@ import type {
   ContainerConfig,
   OnSkipped,
   RunningContainer,
+  ShutdownTerms,
   SimulatedContainer,
 } from "../../../simulation/container/index.js";
 import { isForeignVolume, secretsMountedAt } from "../../launch-config/foreign-volumes.js";
@@ -27,7 +28,6 @@ import {
   type ProgramExit,
   type ProgramState,
 } from "../../pod/program-state.js";
-import type { ShutdownTerms } from "../../pod/real-runtime.js";
 import { type ContainerRecord, type PodRecord, recordWakeUp } from "../../pod/records.js";
 import { START_ERROR, START_ERROR_EXIT_CODE } from "../../pod/runtime-errors.js";
 import { affectsCommand, type SkippedCommand, type SkipSource } from "../../pod/skips.js";

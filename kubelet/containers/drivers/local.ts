@@ -2,6 +2,7 @@ import {
   type ContainerConfig,
   LAUNCHER_PREFIX,
   type RunningContainer,
+  type ShutdownTerms,
   type StandIn,
 } from "../../../simulation/container/index.js";
 import type { FirstStart } from "../../pod/first-start.js";
@@ -42,6 +43,16 @@ export class LocalDriver extends ProcessDriver {
 
   override findFirstStart(): FirstStart | undefined {
     return super.findFirstStart(this.standIn.mapping?.isServer);
+  }
+
+  /** A process that is handed over keeps its log, network and hook, and its exit is not recorded. */
+  override shutDown(describeTerms: (running: RunningContainer) => ShutdownTerms): void {
+    const running = this.hasExited ? undefined : this.state.run?.container;
+    const isHandedOver = running && this.process?.offerToStop?.(describeTerms(running));
+    if (isHandedOver) {
+      this.apply({ type: "exit" });
+      void this.whenExited().then(() => this.end(0));
+    } else super.shutDown(describeTerms);
   }
 
   protected countOpenPorts(): number {

@@ -1,4 +1,4 @@
-import type { ContainerConfig, ObservedProcess, ProcessControl } from "../../../simulation/container/index.js";
+import type { ContainerConfig, ContainerProcess } from "../../../simulation/container/index.js";
 import { creationFailedEvent } from "../../pod/events.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../../pod/real-time.js";
 import { START_ERROR, START_ERROR_EXIT_CODE } from "../../pod/runtime-errors.js";
@@ -9,7 +9,7 @@ import { Driver } from "./driver.js";
 /** What a local program and a real image share: a process on this machine, which can only be observed in real time. */
 export abstract class ProcessDriver extends Driver {
   readonly isSimulated = false;
-  process: (ObservedProcess & { readonly control?: ProcessControl | undefined }) | undefined;
+  process: ContainerProcess | undefined;
   private firstStart: RealFirstStart | undefined;
   private listening: Promise<void> | undefined;
   private onListening: (() => void) | undefined;

@@ -1,7 +1,7 @@
 import type { Pod } from "../../../client/api.js";
-import type { ContainerConfig, RunningContainer } from "../../../simulation/container/index.js";
+import type { ContainerConfig, RunningContainer, ShutdownTerms } from "../../../simulation/container/index.js";
 import type { FirstStart } from "../../pod/first-start.js";
-import type { CompletedInit, RealContainer, RealRun, RealRuntime, ShutdownTerms } from "../../pod/real-runtime.js";
+import type { CompletedInit, RealContainer, RealRun, RealRuntime } from "../../pod/real-runtime.js";
 import type { ContainerRecord } from "../../pod/records.js";
 import { realStartErrorMessage } from "../../pod/runtime-errors.js";
 import { listCompletedInits } from "./completed-inits.js";

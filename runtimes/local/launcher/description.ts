@@ -37,8 +37,10 @@ export interface LocalDescription extends ProcessDescription {
   readonly statusFile?: string;
   /** Is sent in place of the container's stop signal. */
   readonly stopSignal?: NodeJS.Signals | undefined;
-  /** A command that writes what the process has only in memory to its volumes. */
-  readonly saveCommand?: readonly string[] | undefined;
+  /** The file of this machine in which a server's entry point names the mark of a first start that did not finish. */
+  readonly unfinishedSetupFile?: string;
+  /** The file of this machine in which the entry point of Redis records how to ask it to save. */
+  readonly redisSettingsFile?: string | undefined;
   /** Set for a mapped image. */
   readonly shown?: ShownCommand;
   readonly notice?: string | undefined;

@@ -39,10 +39,11 @@ import { ownFileOnHost } from "./pod-context.js";
 import { type ClusterNetworkAccess, connectToMachine, openPodNetwork, type PodNetwork } from "./pod-network.js";
 import { MAX_LISTED_WRITES } from "./private-writes.js";
 import { type OutputHandler, startProcess, type UserProcess } from "./process.js";
+import { findRedisSettings, type RedisSettings } from "./redis-save.js";
 import { describeServer } from "./servers/describe.js";
 import { findServer, type InstalledServer } from "./servers/find.js";
 
-export interface RunEnvironment extends Pick<LocalDescription, "shown" | "saveCommand" | "stopSignal"> {
+export interface RunEnvironment extends Pick<LocalDescription, "shown" | "stopSignal"> {
   /** Returns why the command must be simulated, or undefined if all of the container's must. */
   prepareCommand(request: CommandRequest): Promise<PreparedCommand | string | undefined>;
   start(onOutput: OutputHandler): Promise<UserProcess>;
@@ -51,6 +52,10 @@ export interface RunEnvironment extends Pick<LocalDescription, "shown" | "saveCo
   connect(requested: RequestedPort): Promise<Socket | undefined>;
   /** The pod's ports on which the process is known to listen. */
   listeningPorts(): Promise<number[]>;
+  /** For a process that is a Redis or Valkey. Resolves to undefined if it has no port that is known to be its own. */
+  findRedisSettings(): Promise<RedisSettings | undefined>;
+  /** The container's path of the mark that an unfinished first start has left in a server's data, while it exists. */
+  findUnfinishedSetup(): string | undefined;
   /** Replaces a volume's files. `mount` is an index into the container's mounts. */
   updateFiles(mount: number, files: readonly RunFile[]): void;
   readTerminationMessage(): string;
@@ -187,7 +192,6 @@ async function carryOut(
     start: (onOutput) => startProcess(launch, onOutput),
     network,
     shown: description.shown,
-    saveCommand: description.saveCommand,
     stopSignal: description.stopSignal,
     async prepareCommand(request) {
       const site = await findExecSite?.();
@@ -211,6 +215,15 @@ async function carryOut(
       if (network) return network.listeningPorts().then((ports) => (isStarting(description, namespaces) ? [] : ports));
       const open = await readListeningPorts();
       return container.ports.filter((port) => open.includes(settings.ports?.[port] ?? port));
+    },
+    async findRedisSettings() {
+      const ports = network ? await network.listeningPorts() : container.ports;
+      return ports.length > 0 ? findRedisSettings(description, ports) : undefined;
+    },
+    findUnfinishedSetup() {
+      const { unfinishedSetupFile } = description;
+      const mark = unfinishedSetupFile && readHead(unfinishedSetupFile, MAX_STATUS_BYTES);
+      return mark && namespaces && existsSync(namespaces.onHost(mark)) ? mark : undefined;
     },
     updateFiles: (mount, files) => updateVolume(folder, container.mounts, mount, decodeFiles(files)),
     readTerminationMessage: () => readTerminationMessage(folder),

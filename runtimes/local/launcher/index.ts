@@ -92,7 +92,15 @@ export class ProcessLauncher {
         this.pendingDnsQueries.delete(message.id);
         break;
       case "save":
-        void this.reply(message.id, Promise.all([...this.launches.values()].map((each) => each.saveData())));
+        void Promise.resolve(launch?.saveData(message)).then((unsaved) =>
+          this.transport.send({ type: "done", id: message.id, unsaved }),
+        );
+        break;
+      case "grace":
+        void this.reply(message.id, launch?.beginGracePeriod());
+        break;
+      case "ping":
+        void this.reply(message.id, undefined);
         break;
       case "pause":
         this.beginPause(message.id, message.folder);
@@ -142,6 +150,8 @@ export class ProcessLauncher {
         if (container.image) void transport.send({ type: "started", start, shown });
       },
       onListening: (ports) => void transport.send({ type: "listening", start, ports }),
+      onUnfinishedSetup: (mark) => void transport.send({ type: "setup", start, mark }),
+      onOutsideSignal: () => void transport.send({ type: "signalled", start }),
       onOutput(stream, bytes) {
         observer?.onOutput(container, stream, bytes);
         return transport.send({ type: "output", start, stream, bytes: bytes.toString("base64") });

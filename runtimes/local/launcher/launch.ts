@@ -4,16 +4,31 @@ import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
 import { createLimiter, type Limiter } from "../../../client/helpers/limiter.js";
 import type { ProcessSample } from "../../../simulation/container/index.js";
-import { listProcessIds, type ProcessRoots, sampleProcesses, suspendProcesses } from "../../common/process-tree.js";
+import {
+  hasBusyThread,
+  listProcessIds,
+  type ProcessRoots,
+  sampleProcesses,
+  suspendProcesses,
+} from "../../common/process-tree.js";
 import { loadSpawner } from "../../common/spawn.js";
-import type { CommandRequest, ProcessExit, RequestedPort, RunContainer, ShownCommand } from "../messages.js";
+import type {
+  CommandRequest,
+  ProcessExit,
+  RequestedPort,
+  RunContainer,
+  SaveFailure,
+  ShownCommand,
+} from "../messages.js";
 import type { RunEnvironment } from "./environment.js";
-import { ExecProcess } from "./exec-process.js";
+import type { ExecProcess } from "./exec-process.js";
 import { type OutputHandler, type UserProcess, withoutGuards } from "./process.js";
+import { saveRedis } from "./redis-save.js";
 
 /** The process's ports are polled at growing intervals, because a server opens them soon after its start. */
 const PORT_POLL_MS = { first: 20, last: 1000, factor: 1.3 };
 
+/** A save for a copy ends after this time. A final one ends only if the server has done nothing for that long. */
 const SAVE_TIMEOUT_MS = 10_000;
 
 interface LaunchContext {
@@ -26,6 +41,8 @@ interface LaunchContext {
   readonly onOutput: OutputHandler;
   onStart(shown: ShownCommand | undefined): void;
   onListening(ports: readonly number[]): void;
+  onUnfinishedSetup(mark: string | undefined): void;
+  onOutsideSignal(): void;
   /** `error` is what kept the process from starting, or made mockube stop it. */
   onExit(exit: ProcessExit, error: Error | undefined): void;
 }
@@ -41,11 +58,16 @@ export class Launch {
   private readonly spawned: Promise<unknown>;
   private environment: RunEnvironment | undefined;
   private process: UserProcess | undefined;
+  private hasStarted = false;
   private failure: Error | undefined;
   private readonly commands = new Set<ExecProcess>();
   /** Continues the processes that a fault has frozen. */
   private thaw: (() => void) | undefined;
+  private isFrozen = false;
+  /** How many final saves are in progress. Each suspends a freeze. */
+  private finalSaves = 0;
   private reportedPorts = "";
+  private reportedSetupMark: string | undefined;
   /** The ports that have accepted a connection. */
   private readonly reachedPorts = new Set<number>();
 
@@ -84,32 +106,74 @@ export class Launch {
     this.commands.delete(command);
   }
 
-  /** Has a server write what it has only in memory. */
-  async saveData(): Promise<void> {
-    const argv = this.environment?.saveCommand;
-    // A server that does not listen has taken no writes, and one that is frozen or stopping would not answer.
-    if (!argv || this.thaw || this.isStopped || (await this.environment?.listeningPorts())?.length === 0) return;
-    let output = "";
-    let code: number | undefined;
-    const command: ExecProcess = new ExecProcess((event) => {
-      if (event.kind === "exit") code = event.code;
-      if (event.kind !== "output") return;
-      output += Buffer.from(event.bytes, "base64").toString();
-      command.receive({ kind: "outputTaken", stream: event.stream });
-    });
-    const timer = setTimeout(() => command.kill(), SAVE_TIMEOUT_MS);
-    await this.exec(command, { argv }).finally(() => clearTimeout(timer));
-    const reason = output.trim() || `no answer in ${SAVE_TIMEOUT_MS / 1000} seconds`;
-    if (code !== 0 && this.process) throw new Error(`pod ${this.container.pod} could not save its data (${reason})`);
+  /** Has a Redis or Valkey write what it has only in memory. Never rejects. */
+  async saveData({ isFinal }: { readonly isFinal: boolean }): Promise<SaveFailure | undefined> {
+    // A server that is frozen or stopping would not answer.
+    if (!this.process || this.isStopped || (this.isFrozen && !isFinal)) return undefined;
+    if (isFinal) this.finalSaves++;
+    const failure = await this.applyFreeze()
+      .then(() => this.askToSave(isFinal))
+      .catch(({ message }: Error) => ({ reason: message }));
+    if (isFinal) this.finalSaves--;
+    await this.applyFreeze().catch(({ message }: Error) => this.context.warn(message));
+    return this.process && !this.isStopped ? failure : undefined;
+  }
+
+  private async askToSave(isFinal: boolean): Promise<SaveFailure | undefined> {
+    const settings = await this.environment?.findRedisSettings();
+    // A server that does not listen has taken no writes.
+    if (!settings) return undefined;
+    const { port } = settings;
+    const socket = port > 0 ? await this.environment?.connect({ port, isNamed: true, isLocal: true }) : undefined;
+    if (!socket && settings.takesSnapshots === false) return undefined;
+    if (!socket) return { reason: "the server has no plain TCP port on 127.0.0.1", wasNotAsked: true };
+    const isWorking = this.watchWork();
+    const timer = setInterval(() => {
+      if (!(isFinal && isWorking())) socket.destroy(new Error(`no answer in ${SAVE_TIMEOUT_MS / 1000} seconds`));
+    }, SAVE_TIMEOUT_MS);
+    try {
+      return await saveRedis(socket, settings, this.container);
+    } finally {
+      clearInterval(timer);
+      socket.destroy();
+    }
+  }
+
+  /** Returns a function that tells whether the processes have worked since its last call. Only Linux can deny that. */
+  private watchWork(): () => boolean {
+    if (process.platform !== "linux") return () => true;
+    // Probes would make a hanging server look busy.
+    const listIds = (): number[] => listProcessIds(this.process?.roots() ?? []);
+    let { usage } = sampleProcesses(listIds());
+    return () => {
+      const earlier = usage;
+      ({ usage } = sampleProcesses(listIds()));
+      return usage !== earlier || hasBusyThread(listIds());
+    };
+  }
+
+  /** Prepares for a graceful stop of the cluster. Rejects if the process has not started. */
+  async beginGracePeriod(): Promise<void> {
+    if (!this.hasStarted) throw new Error("the process has not started");
+    this.process?.awaitGroup();
+    // A frozen server must be able to run its hook and save its data.
+    this.isFrozen = false;
+    void this.applyFreeze();
+  }
+
+  async setFrozen(isFrozen: boolean): Promise<void> {
+    this.isFrozen = isFrozen;
+    await this.spawned;
+    await this.applyFreeze();
   }
 
   /** A pause continues only the processes that it has stopped, so a freeze outlasts it. */
-  async setFrozen(isFrozen: boolean): Promise<void> {
-    await this.spawned;
+  private async applyFreeze(): Promise<void> {
     await this.context.outsidePause(async () => {
-      if (isFrozen) this.thaw ??= await suspendProcesses(this.roots);
+      const mustFreeze = this.isFrozen && this.finalSaves === 0;
+      if (mustFreeze) this.thaw ??= await suspendProcesses(this.roots);
       // A kill may have arrived meanwhile.
-      if (!isFrozen || this.isKilled) this.endFreeze();
+      if (!mustFreeze || this.isKilled) this.endFreeze();
     });
   }
 
@@ -130,6 +194,10 @@ export class Launch {
     await context.outsidePause(async () => {
       if (!environment || this.isKilled) return;
       this.process = await environment.start(context.onOutput);
+      this.hasStarted = true;
+      void this.process.outsideSignal.then((signal) => {
+        if (signal === (environment.stopSignal ?? this.stopSignal)) context.onOutsideSignal();
+      });
       context.onStart(environment.shown);
       if (this.reportsPorts) this.pollPorts(PORT_POLL_MS.first);
     });
@@ -167,8 +235,16 @@ export class Launch {
 
   private async reportPorts(environment: RunEnvironment): Promise<void> {
     const ports = await environment.listeningPorts();
+    // This comes first, so that it is known when the pod becomes ready.
+    this.reportSetup(environment);
     if (ports.join() !== this.reportedPorts) this.context.onListening(ports);
     this.reportedPorts = ports.join();
+  }
+
+  private reportSetup(environment: RunEnvironment): void {
+    const mark = environment.findUnfinishedSetup();
+    if (mark !== this.reportedSetupMark) this.context.onUnfinishedSetup(mark);
+    this.reportedSetupMark = mark;
   }
 
   private pollPorts(delayMs: number): void {
@@ -239,7 +315,7 @@ export class Launch {
   }
 
   /**
-   * Kills the process. If it has had no grace period, as when the cluster stops, it first gets a short time to save its
+   * Kills the process. If it has had no grace period, as in a quick stop of the cluster, it first gets a short time to save its
    * data.
    */
   private kill(): void {

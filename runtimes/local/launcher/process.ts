@@ -4,12 +4,14 @@ import { once } from "node:events";
 import { closeSync, constants as fileFlags, openSync } from "node:fs";
 import path from "node:path";
 import type { Readable, Writable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 import { spawn } from "cross-spawn";
 import { suspendGuards } from "../../../client/kubeconfig/guards.js";
 import { toShellExitCode } from "../../../host/processes/exit-code.js";
 import { signalIfAlive } from "../../../host/processes/kill-group.js";
+import { waitAtMost } from "../../../kubelet/pod/real-time.js";
 import { IGNORE_STOP_SIGNALS } from "../../common/holder.js";
-import { listGroupMembers, type ProcessRoots } from "../../common/process-tree.js";
+import { isGroupAlive, listGroupMembers, type ProcessRoots } from "../../common/process-tree.js";
 import { type WatchedFiles, withWatchdog } from "../watchdog.js";
 
 interface ProcessLaunch extends WatchedFiles {
@@ -40,6 +42,10 @@ export interface UserProcess {
   readonly stdin: Writable | null;
   /** Resolves to the exit code once all output has been read. */
   readonly exited: Promise<number>;
+  /** Resolves if a signal that mockube did not send has ended nsenter, so that the program probably has it too. */
+  readonly outsideSignal: Promise<NodeJS.Signals>;
+  /** From now on, the processes that get a signal with the main one may outlast it for any time, until SIGKILL. */
+  awaitGroup(): void;
   /** Signals the process and its descendants, such as the binary that `go run` starts. */
   signal(signal: NodeJS.Signals): void;
 }
@@ -51,6 +57,7 @@ const DESCENDANT_GRACE_MS = 10_000;
  * longer.
  */
 const LAST_OUTPUT_MS = 2000;
+const GROUP_POLL_MS = 100;
 const OUTPUT_STREAMS = ["stdout", "stderr"] as const;
 
 /** Reads the pipe through `cat`. If a socket took the descriptor over, a worker thread would close it again on exit. */
@@ -111,19 +118,21 @@ export async function startProcess(launch: ProcessLaunch, onOutput: OutputHandle
   };
 
   let isSignalled = false;
+  let awaitsGroup = false;
+  const outsideSignal = Promise.withResolvers<NodeJS.Signals>();
   const exited = once(child, "exit").then(async ([code, exitSignal]) => {
     // As in a container, descendants end with the main process. After a signal they get a grace period, because
     // `go run` or a shell exits while the real program is still cleaning up.
     // A signal to all of mockube's processes also ends nsenter, but not yet its program.
     const isSignalledFromOutside = pidNamespace && (exitSignal === "SIGTERM" || exitSignal === "SIGHUP");
-    const graceMs = isSignalled || isSignalledFromOutside ? DESCENDANT_GRACE_MS : 0;
-    const closeOutput = (): void => {
-      for (const stream of OUTPUT_STREAMS) child[stream]?.destroy();
-    };
-    const timers = [setTimeout(signal, graceMs, "SIGKILL"), setTimeout(closeOutput, graceMs + LAST_OUTPUT_MS)];
-    await outputRead;
-    for (const timer of timers) clearTimeout(timer);
+    if (isSignalledFromOutside && !isSignalled) outsideSignal.resolve(exitSignal);
+    const hasGrace = isSignalled || isSignalledFromOutside;
+    await waitAtMost(outputRead, hasGrace ? DESCENDANT_GRACE_MS : 0);
+    while (hasGrace && awaitsGroup && isGroupAlive(pid)) await sleep(GROUP_POLL_MS);
     signal("SIGKILL");
+    await waitAtMost(outputRead, LAST_OUTPUT_MS);
+    for (const stream of OUTPUT_STREAMS) child[stream]?.destroy();
+    await outputRead;
     // As in a shell, a process that a signal ended has the exit code 128 plus the signal's number.
     return toShellExitCode(code, exitSignal);
   });
@@ -132,6 +141,10 @@ export async function startProcess(launch: ProcessLaunch, onOutput: OutputHandle
     roots: () => [{ leader: pid, init: pidNamespace?.init }],
     stdin: child.stdin,
     exited,
+    outsideSignal: outsideSignal.promise,
+    awaitGroup() {
+      awaitsGroup = hasGroups;
+    },
     signal(name) {
       isSignalled = true;
       signal(name);

@@ -1,7 +1,7 @@
 /** Keeps a simulated database off a real one's data, beside which it would serve an empty database. */
 
 import type { Process } from "../../kernel/program.js";
-import { REAL_SERVER_ADVICE } from "../../kernel/unsimulated.js";
+import { REAL_DATA_ADVICE } from "../../kernel/unsimulated.js";
 
 /** Files that only the real PostgreSQL, MySQL, MariaDB and MongoDB write. */
 const REAL_FILES = ["global/pg_control", "mysql.ibd", "ib_logfile0", "aria_log_control", "WiredTiger.turtle"];
@@ -14,7 +14,7 @@ export async function refusesRealData({ files, stderr, trace }: Process, folder:
   // A placeholder must not take over and become ready.
   trace?.supervisor.release();
   await stderr.write(
-    `error: ${folder} has the data of a real server (${found}), which mockube's simulated one cannot read: ${REAL_SERVER_ADVICE}\n`,
+    `error: ${folder} has the data of a real server (${found}), which mockube's simulated one cannot read: ${REAL_DATA_ADVICE}\n`,
   );
   return true;
 }

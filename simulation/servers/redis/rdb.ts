@@ -1,11 +1,11 @@
 /** Reads and writes RDB snapshots, which real servers can load. Source: rdb.h, rdb.c. */
-import { notSimulatedMessage, REAL_SERVER_ADVICE } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage, REAL_DATA_ADVICE } from "../../kernel/unsimulated.js";
 import { Hash, type RedisData, type RedisEntry, RedisSortedSet } from "./keyspace.js";
 
 /** Every Redis since version 5 reads this format. */
 const MAGIC = "REDIS0009";
 const CHECKSUM_BYTES = 8;
-const REAL_FILE_MESSAGE = `Cannot load the data, because ${notSimulatedMessage("the encoding of a real server")}: ${REAL_SERVER_ADVICE}`;
+const REAL_FILE_MESSAGE = `Cannot load the data, because ${notSimulatedMessage("the encoding of a real server")}: ${REAL_DATA_ADVICE}`;
 
 // Each record starts with a byte that is either a value type or one of these opcodes.
 const AUX = 0xfa;

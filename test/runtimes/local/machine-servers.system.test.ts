@@ -130,6 +130,28 @@ for (const [name, { write, read, port: podPort }] of Object.entries(SERVERS)) {
   });
 }
 
+describe.each(["postgres", "mysql", "mariadb", "mongo"])("a first start of %s that is killed", (name) => {
+  it.skipIf(!RELEASES[name])("is named by why, until the user removes its mark", async () => {
+    const { cluster } = await startWith(name);
+    await cluster.apply(configMap("init", { data: { "1.sh": "echo seeding; sleep 600" } }));
+    const objects = serverPod(name, {
+      files: { "/docker-entrypoint-initdb.d": "init" },
+      spec: { terminationGracePeriodSeconds: 0 },
+    });
+    await cluster.apply(objects);
+    await expect.poll(() => cluster.logs("pod/db").catch(String), { timeout: 120_000 }).toMatch(/^seeding$/m);
+    await cluster.delete("pod/db");
+    await cluster.apply(objects);
+    await cluster.wait("pod/db", "ready");
+
+    const { text } = await cluster.why("pod/db");
+    expect(text).toContain("the first start of the server in container main of pod db did not finish");
+    const [mark] = /\S+unfinished-setup/.exec(text)!;
+    expect(await cluster.exec("pod/db", ["rm", mark])).toMatchObject({ exitCode: 0 });
+    await expect.poll(async () => (await cluster.why("pod/db")).text).not.toContain("did not finish");
+  });
+});
+
 describe("data of another release", () => {
   it.for([
     { name: "postgres", files: "mkdir data; echo 9.6 >data/PG_VERSION", writer: "PostgreSQL 9.6", tag: "15" },

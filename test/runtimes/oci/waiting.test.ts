@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { stopContainers } from "../../../runtimes/common/shutdown.js";
 import { Pull } from "../../../runtimes/oci/pull.js";
-import { stopContainers } from "../../../runtimes/oci/shutdown.js";
 import { parseReaction } from "../../../runtimes/oci/signals.js";
 
 beforeEach(() => void vi.useFakeTimers({ now: 0 }));

@@ -19,6 +19,17 @@ refuse_data() {
 
 refuse_simulated_data() { refuse_data "$1" "mockube's simulated server"; }
 
+# A first start that is killed or fails leaves data that the next start takes for complete, as in the image. This file
+# in the data folder is the evidence. MySQL accepts only names with a dot in a folder that it initialises.
+unfinished_mark=.mockube-unfinished-setup
+
+# report_unfinished_setup FOLDER: the launcher reads the mark's path for `mockube why`
+report_unfinished_setup() {
+  [ -e "$1/$unfinished_mark" ] || return 0
+  echo "mockube: the first start on $1 did not finish, so a database, a user or the work of an init script may be missing" >&2
+  printf %s "$1/$unfinished_mark" >"$own_folder/unfinished-setup"
+}
+
 read_file_variables() {
   local name file value
   for name in $file_variables; do
@@ -111,7 +122,6 @@ main() {
     gosu | su-exec) exec_as_server "${@:2}" ;;
     su) run_su "$@" ;;
     chown | chgrp) exit ;;
-    save-data) save_data && exit ;;
     docker-entrypoint.sh)
       has_entry_point=1
       if is_server "$1"; then shift; elif ! is_server_argument "$1"; then exec "$@"; fi

@@ -20,7 +20,6 @@ import type { InstalledServer } from "./find.js";
 import { buildServerScript } from "./scripts.js";
 
 const ENTRY_POINT = "docker-entrypoint.sh";
-const SAVE_DATA = "save-data";
 const INIT_SCRIPTS = "/docker-entrypoint-initdb.d";
 /** The images switch from root to this user. */
 const SERVER_UID = 999;
@@ -115,7 +114,7 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     variables: Object.keys(container.env),
     note,
   });
-  const aliases = [...server.programs, ...USER_PROGRAMS, SAVE_DATA];
+  const aliases = [...server.programs, ...USER_PROGRAMS];
   const ownFiles: GeneratedFile[] = [
     { path: ownFileOnHost(folder, `bin/${ENTRY_POINT}`), text: script, mode: 0o755 },
     ...aliases.map((name) => ({ path: ownFileOnHost(folder, `bin/${name}`), linkTo: ENTRY_POINT })),
@@ -162,7 +161,8 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     // With the default, SIGTERM, PostgreSQL would wait for its clients.
     stopSignal: family === "postgres" && !image.isKnown ? "SIGINT" : undefined,
     statusFile: ownFile(start, "server/status"),
-    saveCommand: family === "redis" ? [SAVE_DATA] : undefined,
+    unfinishedSetupFile: ownFileOnHost(folder, "server/unfinished-setup"),
+    redisSettingsFile: family === "redis" ? ownFileOnHost(folder, "server/save-with") : undefined,
     notice: note && !image.isResumed ? `image ${path.posix.basename(server.image)}: ${note}` : undefined,
   };
 }

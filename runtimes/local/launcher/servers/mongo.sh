@@ -36,6 +36,7 @@ initialize() {
   [[ "${init_scripts[*]} " != *'.js '* ]] || command -v mongosh >/dev/null ||
     fail "this machine has no mongosh for the init scripts. Install mongosh from npm, or mongodb-mongosh from MongoDB's packages"
 
+  : >"$data_folder/$unfinished_mark"
   # The temporary server has only the settings of the storage, so it needs no login and joins no replica set.
   { echo '---' && sed -n '/^storage:/{p;:next;n;/^ /{p;b next};}' <<<"$resolved_config"; } >"$own_folder/mongod.yaml"
   grep -q storage: "$own_folder/mongod.yaml" || echo '{}' >>"$own_folder/mongod.yaml"
@@ -48,7 +49,7 @@ initialize() {
   export MONGO_INITDB_DATABASE=${MONGO_INITDB_DATABASE:-test}
   run_init_scripts
   stop_temporary_server TERM
-  rm "$own_folder/status"
+  rm -f "$own_folder/status" "$data_folder/$unfinished_mark"
 }
 
 set_up() {
@@ -58,5 +59,9 @@ set_up() {
     [[ " $* " == *' --auth '* ]] || extra_arguments+=(--auth)
   fi
   [[ $resolved_config == *bindIp* ]] || extra_arguments+=(--bind_ip_all)
-  [ -e "$data_folder/WiredTiger" ] || [ -z "$MONGO_INITDB_ROOT_USERNAME${init_scripts[*]}" ] || initialize
+  if [ -e "$data_folder/WiredTiger" ]; then
+    report_unfinished_setup "$data_folder"
+  elif [ -n "$MONGO_INITDB_ROOT_USERNAME${init_scripts[*]}" ]; then
+    initialize
+  fi
 }

@@ -111,9 +111,13 @@ load_time_zones() {
 
 set_up() {
   mkdir -p "$data_folder" "${socket%/*}"
-  [ ! -d "$data_folder/mysql" ] || return 0
+  if [ -d "$data_folder/mysql" ]; then
+    report_unfinished_setup "$data_folder"
+    return
+  fi
   read_settings
   command -v "$client" >/dev/null || fail "this machine has no $client to set up the database. Install $packages"
+  : >"$data_folder/$unfinished_mark"
   create_system_tables "$@"
   start_temporary_server "$@" --skip-networking --default-time-zone=SYSTEM --read-only=0 --loose-super-read-only=0
   load_time_zones
@@ -128,4 +132,5 @@ set_up() {
   [ -z "$root_hash" ] || docker_process_sql --execute "$alter root@localhost $(identified_by '' "$root_hash")"
   [[ $product == MariaDB || -z $MYSQL_ONETIME_PASSWORD ]] || docker_process_sql --execute "$alter root@'%' PASSWORD EXPIRE"
   stop_temporary_server TERM
+  rm -f "$data_folder/$unfinished_mark"
 }

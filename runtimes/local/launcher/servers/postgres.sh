@@ -42,7 +42,13 @@ create_cluster() {
   eval "options=($POSTGRES_INITDB_ARGS)"
   [ -z "$POSTGRES_INITDB_WALDIR" ] || options+=(--waldir "$POSTGRES_INITDB_WALDIR")
   [ -z "$POSTGRES_PASSWORD" ] || options+=(--pwfile /dev/stdin)
+  # initdb needs an empty folder, so the mark follows its first subfolder.
+  local marking
+  { until [ -d "$PGDATA/global" ]; do sleep 0.01; done && : >"$PGDATA/$unfinished_mark"; } &
+  marking=$!
   initdb --username "$POSTGRES_USER" "${options[@]}" < <(printf '%s\n' "$POSTGRES_PASSWORD")
+  kill "$marking" 2>/dev/null || true
+  wait "$marking" || : >"$PGDATA/$unfinished_mark"
   # The image's template for this file has the setting.
   echo "listen_addresses = '*'" >>"$PGDATA/postgresql.conf"
   # With md5, the server also accepts a password that is stored for SCRAM, which became the default in version 14.
@@ -57,6 +63,7 @@ set_up() {
   if [ -s "$PGDATA/PG_VERSION" ]; then
     # A pod's fsGroup makes the folder writable for the group, which the server refuses.
     chmod 00700 "$PGDATA" || true
+    report_unfinished_setup "$PGDATA"
     echo "PostgreSQL Database directory appears to contain a database; Skipping initialization"
     return
   fi
@@ -66,8 +73,11 @@ set_up() {
     exit 1
   fi
   create_cluster
-  [ "$POSTGRES_DB" != postgres ] || [ ${#init_scripts[@]} -gt 0 ] || return 0
+  if [ "$POSTGRES_DB" != postgres ] || [ ${#init_scripts[@]} -gt 0 ]; then fill_cluster "$@"; fi
+  rm -f "$PGDATA/$unfinished_mark"
+}
 
+fill_cluster() {
   local -x PGPASSWORD=${PGPASSWORD:-$POSTGRES_PASSWORD} PGUSER=${PGUSER:-$POSTGRES_USER}
   start_temporary_server "$@" -c listen_addresses= -p "${PGPORT:-5432}"
   printf '%s\n' "SELECT format('CREATE DATABASE %I', :'name') WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = :'name') \\gexec" |

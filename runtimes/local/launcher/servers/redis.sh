@@ -44,7 +44,7 @@ check_file() {
 }
 
 check_data() {
-  local file folder
+  local file folder takes_snapshots=no
   # shellcheck disable=SC2206 # The image splits the variable into words.
   [ -z "$has_entry_point" ] || [ "$product" = Redis ] || extra_arguments=($VALKEY_EXTRA_FLAGS)
   read_arguments "$@" "${extra_arguments[@]}"
@@ -57,18 +57,10 @@ check_data() {
   [ -n "${config[protected-mode]}" ] || extra_arguments+=(--protected-mode no)
   # A server with an append-only file has nothing only in memory, and `save ""` asks for no file at all.
   if [ "${config[appendonly],,}" != yes ] && [ -n "${config[save]-default}" ] && [[ ! -v config[sentinel] ]]; then
-    printf '%s\n' "${config[port]:-6379}" "${config[requirepass]}" >"$own_folder/save-with"
+    takes_snapshots=yes
   fi
+  # mockube reads this file when it asks the server to save.
+  printf '%s\0' "${config[port]:-6379}" "$takes_snapshots" "${config[requirepass]}" >"$own_folder/save-with"
 }
 
 set_up() { :; }
-
-# Runs before a fork or a snapshot, which would lack the writes since the server's last save.
-save_data() {
-  local port password reply
-  [ -f "$own_folder/save-with" ] || return 0
-  { read -r port && IFS= read -r password; } <"$own_folder/save-with"
-  if [ -n "$password" ]; then export REDISCLI_AUTH=$password; else unset REDISCLI_AUTH; fi
-  reply=$("${product,,}-cli" -h 127.0.0.1 -p "$port" SAVE 2>&1) || true
-  [[ $reply == OK || $reply == LOADING* ]] || { printf %s "${reply%%$'\n'*}" && exit 1; }
-}

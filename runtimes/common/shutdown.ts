@@ -1,7 +1,7 @@
-/** Stops the real containers of a cluster side by side, after its kubelets have stopped. */
+/** Stops the real containers and local programs of a cluster side by side, after its kubelets have stopped. */
 import { MIN_GRACE_MS } from "../../client/helpers/grace-period.js";
 import type { GracefulStopTerms } from "../../kubelet/containers/graceful-stop.js";
-import type { ShutdownTerms } from "../../kubelet/pod/real-runtime.js";
+import type { ShutdownTerms } from "../../simulation/container/index.js";
 
 const REACTION_POLL_MS = 250;
 
@@ -27,7 +27,7 @@ export interface StoppingContainer {
 
 export interface KilledContainer extends Pick<StoppingContainer, "podName" | "hasData"> {
   /** Why the container was killed. `limit` is the time limit of the whole stop. */
-  readonly cause: "ignoredSignal" | "gracePeriod" | "limit" | "cutShort";
+  readonly cause: "ignoredSignal" | "gracePeriod" | "limit" | "cutShort" | "outside";
 }
 
 interface ContainerStopTerms extends GracefulStopTerms {

@@ -1,0 +1,136 @@
+/** Asks a Redis or Valkey to save its keys. Source: the pages of RESP, SAVE and INFO on redis.io. */
+import { realpathSync, statfsSync } from "node:fs";
+import type { Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isWithin } from "../../../api/machinery/paths.js";
+import { readHead } from "../../../host/files/read-head.js";
+import type { RunContainer, SaveFailure } from "../messages.js";
+import type { LocalDescription } from "./description.js";
+
+const DEFAULT_PORT = 6379;
+const MAX_SETTINGS_BYTES = 8192;
+const RETRY_MS = 100;
+/** The server may be able to save, but does not let mockube ask. */
+const REFUSAL = /^(?:NOAUTH|NOPERM|DENIED|ERR unknown command)/;
+
+/** What is known of a server before it is asked. */
+export interface RedisSettings {
+  readonly port: number;
+  readonly password: string | undefined;
+  /** Whether it was started with save points and without an append-only file. Undefined if that is unknown. */
+  readonly takesSnapshots: boolean | undefined;
+}
+
+/** The entry point of the machine's server has read its configuration. Of any other, only the arguments are known. */
+export function findRedisSettings(
+  { argv, redisSettingsFile }: Pick<LocalDescription, "argv" | "redisSettingsFile">,
+  ports: readonly number[],
+): RedisSettings {
+  const recorded = redisSettingsFile && readHead(redisSettingsFile, MAX_SETTINGS_BYTES);
+  if (recorded) {
+    const [port, takesSnapshots, password] = recorded.split("\0");
+    return { port: Number(port), password, takesSnapshots: takesSnapshots === "yes" };
+  }
+  const passwordFlag = argv.lastIndexOf("--requirepass");
+  return {
+    port: ports.includes(DEFAULT_PORT) ? DEFAULT_PORT : Math.min(...ports),
+    password: passwordFlag < 0 ? undefined : argv[passwordFlag + 1],
+    takesSnapshots: undefined,
+  };
+}
+
+/** `text` is the last string of the reply, which for `CONFIG GET` is the value. */
+interface Reply {
+  readonly isError: boolean;
+  readonly text: string;
+  readonly end: number;
+}
+
+/** Returns undefined if the reply is incomplete. */
+function parseReply(bytes: Buffer, start = 0): Reply | undefined {
+  const lineEnd = bytes.indexOf("\r\n", start);
+  if (lineEnd < 0) return undefined;
+  const type = bytes.toString("latin1", start, start + 1);
+  const line = bytes.toString("utf8", start + 1, lineEnd);
+  const body = lineEnd + 2;
+  if (type === "$" && Number(line) >= 0) {
+    const end = body + Number(line) + 2;
+    return end > bytes.length ? undefined : { isError: false, text: bytes.toString("utf8", body, end - 2), end };
+  }
+  if (type !== "*") return { isError: type === "-", text: line.trim(), end: body };
+  let last: Reply | undefined = { isError: false, text: "", end: body };
+  for (let left = Number(line); left > 0 && last; left--) last = parseReply(bytes, last.end);
+  return last;
+}
+
+type Call = (...words: string[]) => Promise<Reply>;
+
+function createClient(socket: Socket): Call {
+  const chunks: AsyncIterator<Buffer> = socket[Symbol.asyncIterator]();
+  return async (...words) => {
+    const strings = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
+    socket.write(`*${words.length}\r\n${strings.join("")}`);
+    let bytes = Buffer.alloc(0);
+    for (;;) {
+      const reply = parseReply(bytes);
+      if (reply) return reply;
+      const { done, value } = await chunks.next();
+      if (done) throw new Error("the server closed the connection");
+      bytes = Buffer.concat([bytes, value]);
+    }
+  };
+}
+
+/** The server names its folder by the mount path, or without mounts by the path on this machine. */
+function findVolume({ mounts }: RunContainer, dir: string): string | undefined {
+  const volumes = mounts.flatMap((mount) => (mount.kind === "folder" && !mount.readOnly ? mount : []));
+  return volumes.find(({ path, folder }) => isWithin(dir, path) || isWithin(dir, realpathSync(folder)))?.folder;
+}
+
+/** The server's reply does not say why a write has failed, and a full disk also loses its log. */
+function describeFreeSpace(volume: string | undefined): string {
+  if (volume === undefined) return "";
+  const { bavail, bsize } = statfsSync(volume);
+  return `, and its disk has ${Math.floor((bavail * bsize) / 2 ** 20)} MiB free`;
+}
+
+async function saveSnapshot(call: Call, volume: string | undefined): Promise<SaveFailure | undefined> {
+  let reply = await call("SAVE");
+  // That save lacks the latest writes.
+  while (reply.isError && reply.text.includes("Background save already in progress")) {
+    await sleep(RETRY_MS);
+    reply = await call("SAVE");
+  }
+  // A server that is loading has taken no writes.
+  if (!reply.isError || reply.text.startsWith("LOADING")) return undefined;
+  const reason = `the server answered SAVE with "${reply.text}"`;
+  return REFUSAL.test(reply.text) ? { reason, wasNotAsked: true } : { reason: reason + describeFreeSpace(volume) };
+}
+
+/** A server keeps an acknowledged write in memory for as long as it cannot append it. */
+async function checkAppendOnlyFile(call: Call, volume: string): Promise<SaveFailure | undefined> {
+  const { text } = await call("INFO", "persistence");
+  if (!text.includes("aof_last_write_status:err")) return undefined;
+  return { reason: `the server cannot write its append-only file${describeFreeSpace(volume)}` };
+}
+
+/** Leaves a server alone that does not save to a volume. Rejects if the connection ends. */
+export async function saveRedis(
+  socket: Socket,
+  { password, takesSnapshots }: RedisSettings,
+  container: RunContainer,
+): Promise<SaveFailure | undefined> {
+  const call = createClient(socket);
+  // A wrong password shows in the next reply.
+  if (password) await call("AUTH", password);
+  const dir = await call("CONFIG", "GET", "dir");
+  if (dir.isError) {
+    if (takesSnapshots !== undefined) return takesSnapshots ? saveSnapshot(call, undefined) : undefined;
+    return { reason: `the server answered CONFIG with "${dir.text}"`, wasNotAsked: REFUSAL.test(dir.text) };
+  }
+  const volume = findVolume(container, dir.text);
+  if (volume === undefined) return undefined;
+  if ((await call("CONFIG", "GET", "appendonly")).text === "yes") return checkAppendOnlyFile(call, volume);
+  const savePoints = await call("CONFIG", "GET", "save");
+  return savePoints.text === "" ? undefined : saveSnapshot(call, volume);
+}

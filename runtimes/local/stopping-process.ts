@@ -1,0 +1,71 @@
+/** A local process in the graceful stop of a saved cluster, from the moment that its kubelet hands it over. */
+import type { ShutdownTerms } from "../../simulation/container/index.js";
+import type { StoppingContainer } from "../common/shutdown.js";
+import { type HandedProcess, type LauncherLink, waitForLauncher } from "./link.js";
+
+export class StoppingProcess implements StoppingContainer {
+  readonly hasData = true;
+  readonly terms: ShutdownTerms;
+  readonly exited: Promise<unknown>;
+  /** Set if its launcher does not answer, so that the process may outlive the cluster. */
+  isOutOfReach = false;
+  /** Set if the stop has had it killed, so that its exit code says nothing new. */
+  hasExpectedKill = false;
+  private hasGracePeriod = false;
+
+  constructor(
+    readonly podName: string,
+    private readonly link: LauncherLink,
+    private readonly process: HandedProcess,
+  ) {
+    this.terms = { ...process.terms, preStop: (signal) => this.runHook(signal) };
+    this.exited = this.awaitExit();
+  }
+
+  private async awaitExit(): Promise<void> {
+    const { link, process } = this;
+    const isAccepted = link.beginGracePeriod(process.start);
+    this.isOutOfReach = !(await waitForLauncher(isAccepted));
+    this.hasGracePeriod = !this.isOutOfReach && (await isAccepted);
+    if (this.hasGracePeriod) await process.exited;
+    else this.kill();
+  }
+
+  /** A hook that shuts its server down is killed with the container, which is no failure. */
+  private async runHook(signal: AbortSignal): Promise<void> {
+    try {
+      await this.process.terms.preStop(signal);
+    } catch (error) {
+      if (await this.process.isRunning()) throw error;
+    }
+  }
+
+  signal(): void {
+    this.link.send({ type: "signal", start: this.process.start, signal: this.process.stopSignal });
+  }
+
+  kill(): void {
+    this.hasExpectedKill = true;
+    // A suspended launcher would get both signals at once.
+    if (this.hasGracePeriod) this.link.send({ type: "crash", start: this.process.start });
+    else this.process.abandon();
+  }
+
+  mayHaveStopSignal(): boolean {
+    return this.process.hasOutsideSignal();
+  }
+
+  // The process is not process 1, so no signal is lost for lack of a handler. One that it ignores is its own choice.
+
+  handlesStopSignal(): boolean {
+    return true;
+  }
+
+  hasIgnoredStopSignal(): boolean {
+    return false;
+  }
+
+  repeatLostStopSignal(): boolean {
+    return false;
+  }
+}
