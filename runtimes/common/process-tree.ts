@@ -189,3 +189,10 @@ export async function suspendProcesses(roots: readonly ProcessRoots[]): Promise<
   }
   return resume;
 }
+
+/** Continues all of the containers' processes that are stopped, children first. */
+export function continueProcesses(roots: readonly ProcessRoots[]): void {
+  if (roots.length === 0 || process.platform === "win32") return;
+  for (const { pid, state } of findContainerProcesses(roots).reverse())
+    if (state.startsWith("T")) signalIfAlive(pid, "SIGCONT");
+}

@@ -5,6 +5,7 @@ import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
 import { createLimiter, type Limiter } from "../../../client/helpers/limiter.js";
 import type { ProcessSample } from "../../../simulation/container/index.js";
 import {
+  continueProcesses,
   hasBusyThread,
   listProcessIds,
   type ProcessRoots,
@@ -156,9 +157,12 @@ export class Launch {
   async beginGracePeriod(): Promise<void> {
     if (!this.hasStarted) throw new Error("the process has not started");
     this.process?.awaitGroup();
-    // A frozen server must be able to run its hook and save its data.
+    // A frozen server must be able to run its hook and save its data, whoever has stopped it.
     this.isFrozen = false;
-    void this.applyFreeze();
+    void this.context.outsidePause(async () => {
+      this.endFreeze();
+      continueProcesses(this.roots);
+    });
   }
 
   async setFrozen(isFrozen: boolean): Promise<void> {

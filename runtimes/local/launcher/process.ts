@@ -115,6 +115,8 @@ export async function startProcess(launch: ProcessLaunch, onOutput: OutputHandle
     // yet.
     const members = pidNamespace ? listGroupMembers(pid, pidNamespace.init) : [];
     for (const target of members.length > 0 ? members : [hasGroups ? -pid : pid]) signalIfAlive(target, name);
+    // nsenter stops itself when something stops its program.
+    if (name === "SIGKILL" && pidNamespace) signalIfAlive(pid, "SIGCONT");
   };
 
   let isSignalled = false;

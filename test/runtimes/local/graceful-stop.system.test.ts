@@ -23,6 +23,7 @@ case $1 in
 esac
 sleep 600 &
 echo up; echo "$NAME up" >>"$data/log"
+[ "$NAME" != stopped ] || kill -STOP $$
 wait`;
 
 function createFolder() {
@@ -56,21 +57,22 @@ describe.skipIf(!hasNamespaces())("a graceful stop", () => {
     await cluster.apply([
       writer("slow", "slow", { lifecycle: { preStop } }, { initContainers: [sidecar], restartPolicy: "Never" }),
       writer("frozen", "slow"),
+      writer("stopped", "slow"),
       writer("wrapper"),
       writer("deaf", "deaf", {}, { terminationGracePeriodSeconds: 1 }),
       pod("stateless", { image: "deaf" }, { terminationGracePeriodSeconds: 600 }),
     ]);
-    await whenUp(5);
+    await whenUp(6);
     await expect.poll(() => cluster.logs("pod/stateless").catch(String)).toContain("up\n");
     await cluster.fault({ freeze: "frozen" });
 
     notices.length = 0;
     await cluster.stop({ graceful: true });
     const lines = readLogs().filter((line) => !line.endsWith(" up"));
-    expect(lines).toEqual(expect.arrayContaining(["frozen saved", "wrapper saved"]));
+    expect(lines).toEqual(expect.arrayContaining(["frozen saved", "stopped saved", "wrapper saved"]));
     expect(lines.filter((line) => /^(hook|slow|sidecar)/.test(line))).toEqual(["hook", "slow saved", "sidecar saved"]);
     expect(notices).toEqual([
-      "waiting up to 90 s for these pods to stop: default/deaf, default/frozen, default/slow, default/wrapper",
+      "waiting up to 90 s for these pods to stop: default/deaf, default/frozen, default/slow, default/stopped, default/wrapper",
       "pod default/deaf was killed, because its terminationGracePeriodSeconds had passed. Data that was not yet written to a volume is lost",
     ]);
 
@@ -79,13 +81,15 @@ describe.skipIf(!hasNamespaces())("a graceful stop", () => {
     expect(await resumed.logs("pod/frozen")).toContain("stopping");
   });
 
-  it("does not wait in a cluster in memory", async () => {
-    const { cluster, notices } = await start({}, { run: createFolder().mappings() });
-    await cluster.apply(writer("deaf", "deaf", {}, { terminationGracePeriodSeconds: 600 }));
-    await expect.poll(() => cluster.logs("pod/deaf").catch(String)).toContain("up\n");
+  it("does not wait in a cluster in memory, even for a stopped process", async () => {
+    const { program, mappings } = createFolder();
+    const { cluster, notices } = await start({}, { run: mappings() });
+    await cluster.apply(writer("stopped", "deaf", {}, { terminationGracePeriodSeconds: 600 }));
+    await expect.poll(() => cluster.logs("pod/stopped").catch(String)).toContain("up\n");
     notices.length = 0;
     await cluster.stop({ graceful: true });
     expect(notices).toEqual([]);
+    expect(countProcesses(program)).toBe(0);
   });
 
   it("waits for the programs of mockube run, also where replicas share one", async () => {
@@ -200,7 +204,7 @@ describe.each([
     expect((await down()).body.message).toMatch(
       /the data of pod default\/db \(the server answered SAVE with "ERR", and its disk has \d+ MiB free\) could not be saved/,
     );
-    await fault.clear();
+    await fault.end();
     expect(await call("GET", "tea")).toBe("sencha");
 
     await cluster.exec("pod/db", ["rmdir", "/data/dump.rdb"]);

@@ -130,7 +130,8 @@ for (const [name, { write, read, port: podPort }] of Object.entries(SERVERS)) {
   });
 }
 
-describe.each(["postgres", "mysql", "mariadb", "mongo"])("a first start of %s that is killed", (name) => {
+// MySQL has the script of MariaDB, and takes much longer.
+describe.each(["postgres", "mariadb", "mongo"])("a first start of %s that is killed", (name) => {
   it.skipIf(!RELEASES[name])("is named by why, until the user removes its mark", async () => {
     const { cluster } = await startWith(name);
     await cluster.apply(configMap("init", { data: { "1.sh": "echo seeding; sleep 600" } }));
@@ -147,7 +148,7 @@ describe.each(["postgres", "mysql", "mariadb", "mongo"])("a first start of %s th
     const { text } = await cluster.why("pod/db");
     expect(text).toContain("the first start of the server in container main of pod db did not finish");
     const [mark] = /\S+unfinished-setup/.exec(text)!;
-    expect(await cluster.exec("pod/db", ["rm", mark])).toMatchObject({ exitCode: 0 });
+    expect(await cluster.exec("pod/db", ["rm", mark])).toMatchObject({ code: 0 });
     await expect.poll(async () => (await cluster.why("pod/db")).text).not.toContain("did not finish");
   });
 });
