@@ -103,7 +103,7 @@ async function stopComponents(
     uninitialised,
     notices: [
       ...(simulated?.problems.length ? [formatNames(simulated.problems, "; ")] : []),
-      ...outOfReach.map((pod) => `the program of pod ${pod} may still run, because its mockube run does not answer`),
+      ...outOfReach.map((pod) => `the program of pod ${pod} may still run, because the command that started it does not answer`),
       ...interrupted,
     ],
   };
@@ -143,7 +143,7 @@ const CAUSES: Readonly<Record<KilledContainer["cause"], string>> = {
   gracePeriod: "its terminationGracePeriodSeconds had passed",
   limit: "the limit of --shutdown-seconds (shutdownSeconds) was reached",
   cutShort: "it did not stop within two seconds",
-  outside: "something else sent it SIGKILL, or its mockube run ended",
+  outside: "something else sent it SIGKILL, or the command that started it has ended",
 };
 
 interface DataLoss {

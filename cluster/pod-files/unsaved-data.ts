@@ -6,13 +6,13 @@ import type { PlaneWith } from "../plane/types.js";
 
 const MAX_NAMED_PODS = 10;
 
-interface UnsavedData {
+interface UnsavedPod {
   readonly pod: string;
   readonly error: { readonly message: string };
 }
 
 /** Returns undefined if all data was saved. */
-export function describeUnsavedData(unsaved: readonly UnsavedData[] = []): string | undefined {
+export function describeUnsavedData(unsaved: readonly UnsavedPod[] = []): string | undefined {
   const pods = [...new Set(unsaved.map(({ pod, error }) => `${pod} (${error.message})`))].sort();
   if (pods.length === 0) return undefined;
   const more = pods.length > MAX_NAMED_PODS ? ` and ${pods.length - MAX_NAMED_PODS} more` : "";

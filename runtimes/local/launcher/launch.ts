@@ -24,7 +24,7 @@ import type {
 import type { RunEnvironment } from "./environment.js";
 import type { ExecProcess } from "./exec-process.js";
 import { type OutputHandler, type UserProcess, withoutGuards } from "./process.js";
-import { saveRedis } from "./redis-save.js";
+import { NoAnswerError, saveRedis } from "./redis-save.js";
 
 /** The process's ports are polled at growing intervals, because a server opens them soon after its start. */
 const PORT_POLL_MS = { first: 20, last: 1000, factor: 1.3 };
@@ -130,7 +130,8 @@ export class Launch {
     if (!socket) return { reason: "the server has no plain TCP port on 127.0.0.1", wasNotAsked: true };
     const isWorking = this.watchWork();
     const timer = setInterval(() => {
-      if (!(isFinal && isWorking())) socket.destroy(new Error(`no answer in ${SAVE_TIMEOUT_MS / 1000} seconds`));
+      if (!(isFinal && isWorking()))
+        socket.destroy(new NoAnswerError(`no answer in ${SAVE_TIMEOUT_MS / 1000} seconds`));
     }, SAVE_TIMEOUT_MS);
     try {
       return await saveRedis(socket, settings, this.container);

@@ -13,6 +13,9 @@ const RETRY_MS = 100;
 /** The server may be able to save, but does not let mockube ask. */
 const REFUSAL = /^(?:NOAUTH|NOPERM|DENIED|ERR unknown command)/;
 
+/** The error with which a caller destroys the socket of a server that hangs. */
+export class NoAnswerError extends Error {}
+
 /** What is known of a server before it is asked. */
 export interface RedisSettings {
   readonly port: number;
@@ -63,6 +66,9 @@ function parseReply(bytes: Buffer, start = 0): Reply | undefined {
   return last;
 }
 
+/** Such a server has taken no writes. */
+const isLoading = ({ isError, text }: Reply): boolean => isError && text.startsWith("LOADING");
+
 type Call = (...words: string[]) => Promise<Reply>;
 
 function createClient(socket: Socket): Call {
@@ -101,8 +107,7 @@ async function saveSnapshot(call: Call, volume: string | undefined): Promise<Sav
     await sleep(RETRY_MS);
     reply = await call("SAVE");
   }
-  // A server that is loading has taken no writes.
-  if (!reply.isError || reply.text.startsWith("LOADING")) return undefined;
+  if (!reply.isError || isLoading(reply)) return undefined;
   const reason = `the server answered SAVE with "${reply.text}"`;
   return REFUSAL.test(reply.text) ? { reason, wasNotAsked: true } : { reason: reason + describeFreeSpace(volume) };
 }
@@ -114,16 +119,29 @@ async function checkAppendOnlyFile(call: Call, volume: string): Promise<SaveFail
   return { reason: `the server cannot write its append-only file${describeFreeSpace(volume)}` };
 }
 
-/** Leaves a server alone that does not save to a volume. Rejects if the connection ends. */
+async function askForFolder(call: Call, password: string | undefined): Promise<Reply> {
+  // A wrong password shows in the next reply.
+  if (password) await call("AUTH", password);
+  return call("CONFIG", "GET", "dir");
+}
+
+/** Leaves a server alone that does not save to a volume. Rejects if the connection ends before a save is confirmed. */
 export async function saveRedis(
   socket: Socket,
   { password, takesSnapshots }: RedisSettings,
   container: RunContainer,
 ): Promise<SaveFailure | undefined> {
   const call = createClient(socket);
-  // A wrong password shows in the next reply.
-  if (password) await call("AUTH", password);
-  const dir = await call("CONFIG", "GET", "dir");
+  let dir: Reply;
+  try {
+    dir = await askForFolder(call, password);
+  } catch (error) {
+    if (takesSnapshots === false) return undefined;
+    // A port that mockube has only assumed may expect TLS.
+    const wasNotAsked = takesSnapshots === undefined && !(error instanceof NoAnswerError);
+    return { reason: (error as Error).message, wasNotAsked };
+  }
+  if (isLoading(dir)) return undefined;
   if (dir.isError) {
     if (takesSnapshots !== undefined) return takesSnapshots ? saveSnapshot(call, undefined) : undefined;
     return { reason: `the server answered CONFIG with "${dir.text}"`, wasNotAsked: REFUSAL.test(dir.text) };
