@@ -103,7 +103,9 @@ async function stopComponents(
     uninitialised,
     notices: [
       ...(simulated?.problems.length ? [formatNames(simulated.problems, "; ")] : []),
-      ...outOfReach.map((pod) => `the program of pod ${pod} may still run, because the command that started it does not answer`),
+      ...outOfReach.map(
+        (pod) => `the program of pod ${pod} may still run, because the command that started it does not answer`,
+      ),
       ...interrupted,
     ],
   };

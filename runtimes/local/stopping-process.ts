@@ -12,6 +12,7 @@ export class StoppingProcess implements StoppingContainer {
   /** Set if the stop has had it killed, so that its exit code says nothing new. */
   hasExpectedKill = false;
   private hasGracePeriod = false;
+  private readonly begun: Promise<void>;
 
   constructor(
     readonly podName: string,
@@ -19,16 +20,16 @@ export class StoppingProcess implements StoppingContainer {
     private readonly process: HandedProcess,
   ) {
     this.terms = { ...process.terms, preStop: (signal) => this.runHook(signal) };
-    this.exited = this.awaitExit();
+    this.begun = this.begin();
+    this.exited = this.begun.then(() => (this.hasGracePeriod ? process.exited : this.kill()));
   }
 
-  private async awaitExit(): Promise<void> {
+  /** A suspended launcher would later get both signals at once, so it gets none until it has answered. */
+  private async begin(): Promise<void> {
     const { link, process } = this;
     const isAccepted = link.beginGracePeriod(process.start);
     this.isOutOfReach = !(await waitForLauncher(isAccepted));
     this.hasGracePeriod = !this.isOutOfReach && (await isAccepted);
-    if (this.hasGracePeriod) await process.exited;
-    else this.kill();
   }
 
   /** A hook that shuts its server down is killed with the container, which is no failure. */
@@ -41,12 +42,14 @@ export class StoppingProcess implements StoppingContainer {
   }
 
   signal(): void {
-    this.link.send({ type: "signal", start: this.process.start, signal: this.process.stopSignal });
+    const { start, stopSignal } = this.process;
+    void this.begun.then(() => {
+      if (this.hasGracePeriod && !this.hasExpectedKill) this.link.send({ type: "signal", start, signal: stopSignal });
+    });
   }
 
   kill(): void {
     this.hasExpectedKill = true;
-    // A suspended launcher would get both signals at once.
     if (this.hasGracePeriod) this.link.send({ type: "crash", start: this.process.start });
     else this.process.abandon();
   }
