@@ -1,14 +1,18 @@
 /** Reports the pods whose programs could not save their data before the cluster was stopped or copied. */
 
 import { bareInternalError } from "../../server/errors.js";
-import type { UnsavedData } from "../../simulation/container/index.js";
 import { notify } from "../options/notify.js";
 import type { PlaneWith } from "../plane/types.js";
 
 const MAX_NAMED_PODS = 10;
 
+interface UnsavedPod {
+  readonly pod: string;
+  readonly error: { readonly message: string };
+}
+
 /** Returns undefined if all data was saved. */
-export function describeUnsavedData(unsaved: readonly UnsavedData[] = []): string | undefined {
+export function describeUnsavedData(unsaved: readonly UnsavedPod[] = []): string | undefined {
   const pods = [...new Set(unsaved.map(({ pod, error }) => `${pod} (${error.message})`))].sort();
   if (pods.length === 0) return undefined;
   const more = pods.length > MAX_NAMED_PODS ? ` and ${pods.length - MAX_NAMED_PODS} more` : "";
