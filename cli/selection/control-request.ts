@@ -8,6 +8,7 @@ export interface ControlResponse {
     readonly message?: string;
     readonly notice?: string;
     readonly assumptions?: string;
+    readonly discards?: readonly string[];
     readonly warning?: string;
     readonly hasLostData?: boolean;
   };

@@ -38,8 +38,8 @@ function* checkMapping({ image, command }: ImageMapping, cwd: string, programs: 
 }
 
 function notifyAboutPrograms({ config }: PlaneWith<"config">, notice: string): void {
-  config.programNotices.add(notice);
-  notify(config.options, notice);
+  const isNew = config.programNotices.add(notice);
+  if (isNew) notify(config.options, notice);
 }
 
 /** Resolves to the holds for the mappings whose network this machine cannot provide. It never rejects. */
@@ -81,6 +81,7 @@ export function attachConfiguredMappings(
   if (!plane.components.pods) return;
   const images = plane.components.pods.mappedImages;
   const warn = (notice: string): void => notifyAboutPrograms(plane, notice);
+  const onDiscard = (notice: string): void => plane.config.programNotices.addDiscard(notice);
   for (const mapping of plane.config.options.run) {
     if (images.isHeld(mapping.image)) continue;
     const summary = summarizeMapping(mapping);
@@ -90,7 +91,7 @@ export function attachConfiguredMappings(
       const outerIds = findOuterIds(plane.config.options);
       const isShortLived = plane.storage.kind === "memory";
       return new ProcessLauncher(
-        { ...mapping, network: summary.network, cwd, server: server(), warn, outerIds, isShortLived },
+        { ...mapping, network: summary.network, cwd, server: server(), warn, onDiscard, outerIds, isShortLived },
         link.directTransport(),
       );
     };

@@ -88,7 +88,8 @@ export const lifecycleRoutes = (plane: ControlPlane, lifecycle: ClusterOptions["
               .catch((error: unknown) => Promise.reject(bareInternalError(describeError(error))));
             const reader = launcherSettings(plane.config.options).kind ? "kind" : "cli";
             const notice = notices.filter(Boolean).join(". ") || undefined;
-            return { ...(await response), notice, assumptions: plane.config.assumedSuccesses.describeAll(reader) };
+            const assumptions = plane.config.assumedSuccesses.describeAll(reader);
+            return { ...(await response), notice, assumptions, discards: plane.config.programNotices.listDiscards() };
           },
         },
       }

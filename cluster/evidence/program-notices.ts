@@ -1,22 +1,36 @@
 /**
- * The notices about the local programs of a cluster and its forks. The helpers for Python, Go and Java do not show the
- * output of their mockube process, so they fetch these.
+ * The notices about the local programs of a cluster and its forks. Nobody sees the output of a cluster in the background,
+ * or of one that a helper for Python, Go or Java has started, so `mockube down` and those helpers fetch these.
  */
 
-/** Nobody fetches the notices of most clusters. */
+/** Each pod can cause notices of its own, so only the first ones are remembered. */
 const MAX_NOTICES = 100;
 
 export class ProgramNotices {
-  private readonly pending = new Set<string>();
+  private readonly given = new Set<string>();
+  private readonly discards = new Set<string>();
+  private takenCount = 0;
 
-  add(notice: string): void {
-    if (this.pending.size < MAX_NOTICES) this.pending.add(notice);
+  /** Returns false if the cluster or one of its forks has already given this notice. */
+  add(notice: string): boolean {
+    if (this.given.has(notice)) return false;
+    if (this.given.size < MAX_NOTICES) this.given.add(notice);
+    return true;
   }
 
   /** Returns the notices that no earlier call has returned. */
   take(): string[] {
-    const notices = [...this.pending];
-    this.pending.clear();
+    const notices = [...this.given].slice(this.takenCount);
+    this.takenCount = this.given.size;
     return notices;
+  }
+
+  addDiscard(notice: string): void {
+    if (this.discards.size < MAX_NOTICES) this.discards.add(notice);
+  }
+
+  /** The notices that name files whose changes were discarded. */
+  listDiscards(): string[] {
+    return [...this.discards];
   }
 }

@@ -42,6 +42,8 @@ export const REAL_PROGRAMS: Readonly<Record<string, string>> = {
     "그 시작은 강제 종료되었거나 실패했으며, 이미지에서와 마찬가지로 엔트리포인트는 새 볼륨만 초기화합니다",
   "the evidence is {0}, which you can remove once the data is complete":
     "근거는 {0}이며, 데이터가 완전해지면 이 파일을 지워도 됩니다",
+  "that is a manifest's command, which cannot change your files unless cwdAccess is write":
+    "이는 매니페스트의 명령이므로 cwdAccess가 write가 아니면 사용자의 파일을 변경할 수 없습니다",
   "its command line is: {0}": "실행되는 명령줄: {0}",
   "the image's entry point did not run": "이미지의 엔트리포인트는 실행되지 않았습니다",
   "it is mapped to a local program, but no container has started with it since then":

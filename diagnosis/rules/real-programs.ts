@@ -54,6 +54,8 @@ function describeProgram(
   const [program = "mockube run"] = command;
   const { commandLine, otherRelease } = standIn;
   const facts = describeCommandLine(context, pod, commandLine);
+  if (standIn.hasPrivateView)
+    facts.push(say`that is a manifest's command, which cannot change your files unless cwdAccess is write`);
   if (!isServer) facts.push(say`the image's entry point did not run`);
   if (otherRelease) facts.push(say`its image is ${containerImage}, but this machine has ${otherRelease}`);
   return {

@@ -23,7 +23,7 @@ func TestANoticeAboutAMappingIsPrintedOnce(t *testing.T) {
 	runner.Env = append(os.Environ(), "MAPPING_CONFIG="+config)
 	output, err := runner.CombinedOutput()
 	// The notice says that the program has the pod's network, or why this machine cannot provide it.
-	if err != nil || strings.Count(string(output), "image example.com/shop") != 1 {
+	if err != nil || strings.Count(string(output), "example.com/shop") != 1 {
 		t.Fatal(err, string(output))
 	}
 }

@@ -13,7 +13,7 @@ import { toVolumeMount, type VolumeMount } from "../common/volumes.js";
 import { DATA_VARIABLES, type RunContainer, type RunFile, type RunImage, type RunMount } from "./messages.js";
 
 /** What reports show of a process that has started. */
-export type StartedProgram = Pick<StandIn, "commandLine" | "otherRelease" | "unfinishedSetupMark">;
+export type StartedProgram = Pick<StandIn, "commandLine" | "otherRelease" | "hasPrivateView" | "unfinishedSetupMark">;
 
 /** A running container whose program is a local process. */
 export interface RunContainerState {

@@ -49,7 +49,7 @@ export const hasDefaultNetwork = ({ command, network, mounts }: NetworkChoice): 
   command !== undefined && network === undefined && mounts !== false;
 
 export const describeDefaultNetwork = (images: readonly string[], copy: "replica" | "replica and fork"): string =>
-  `each ${copy} runs its own process for image ${images.join(" or ")}, on the pod's network. There, localhost is the pod: the program reaches this machine at host.mockube.internal, and a debugger reaches the program through kubectl port-forward. To choose a network and end this notice, set network (--network) to pod or host`;
+  `the mapping of ${images.join(" and ")} names no network, so each ${copy} now runs its program, on the pod's network. There, localhost is the pod. The program reaches this machine at host.mockube.internal, and a browser or a debugger reaches the program through kubectl port-forward. Set network (--network) to pod to end this notice, or to host for this machine's own ports, with which no fork can run it`;
 
 export function summarizeMapping(mapping: ImageMapping): MappingSummary {
   const { image, command } = mapping;

@@ -81,6 +81,7 @@ export interface ShownCommand {
   readonly containerWords: number;
   /** The release of the machine's server, if the image's tag names another one. */
   readonly otherRelease?: string | undefined;
+  readonly hasPrivateView?: boolean | undefined;
 }
 
 /** A command of `kubectl exec`, a probe or a hook. */

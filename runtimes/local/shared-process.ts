@@ -263,7 +263,7 @@ export class SharedProcess {
         const { command = [], args = [] } = member.container;
         const words = [...command, ...args];
         const commandLine = shown ? [...shown.start, ...words.slice(words.length - shown.containerWords)] : [];
-        owner.started = { commandLine, otherRelease: shown?.otherRelease };
+        owner.started = { commandLine, otherRelease: shown?.otherRelease, hasPrivateView: shown?.hasPrivateView };
         if (!owner.isReplaced) for (const each of this.members) reportLaunch(each, owner.started);
       }),
       onListening: whileOwned((owner, ports) => {

@@ -188,6 +188,8 @@ export interface StandIn {
   commandLine?: readonly string[];
   /** The release of the machine's server, if the image's tag names another one. */
   otherRelease?: string | undefined;
+  /** Whether the process is a manifest's command, whose writes to the user's files may be discarded. */
+  hasPrivateView?: boolean | undefined;
   /** The file in the data of the machine's server which shows that its first start did not finish. */
   unfinishedSetupMark?: string | undefined;
   /** Set if no process will start. */

@@ -157,6 +157,7 @@ export async function stopCluster(
     return hasReleasedFolder(pid, state);
   };
   warnInLines(body.assumptions);
+  for (const notice of body.discards ?? []) warn(notice);
   if (body.notice) warn(body.notice);
   if (body.warning && !flags.delete) warn(body.warning);
   if (!(await waitUntil(hasStopped, LIFECYCLE_TIMEOUT_MS)))

@@ -43,5 +43,5 @@ def test_a_notice_about_a_mapping_is_printed_at_the_start(pytester):
     script = pytester.makepyfile("import sys, pytest_mockube\npytest_mockube.start(['--config', 'mapping.yaml'])\nsys.exit('started')")
     # The notice says that the program has the pod's network, or why this machine cannot provide it.
     notice, last = pytester.run(sys.executable, script).stderr.lines
-    assert "image example.com/shop" in notice
+    assert "example.com/shop" in notice
     assert last == "started"

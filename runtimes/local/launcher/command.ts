@@ -6,7 +6,7 @@ import { findCode, suppliesCode } from "./interpreters.js";
 import { findSingleCommand } from "./single-command.js";
 
 /** The program that a container runs, followed by `args`. `namesProgram` is set if the container names the mapping's program. */
-type CommandPlan = { readonly args: readonly string[] } & (
+export type CommandPlan = { readonly args: readonly string[] } & (
   | { readonly source: "mapping"; readonly namesProgram?: true }
   /** A file at this path in the container. */
   | { readonly source: "volume"; readonly program: string }

@@ -8,8 +8,9 @@ import { UserError } from "../../../host/user-error.js";
 import { refuseCrlfScript } from "../../common/files.js";
 import { findProgram } from "../../common/tools.js";
 import { DATA_VARIABLES, type RunImage, type ShownCommand } from "../messages.js";
-import { type ArgumentChecks, isUsersCommand, maskUsersCommand, planCommand } from "./command.js";
+import { type ArgumentChecks, type CommandPlan, isUsersCommand, maskUsersCommand, planCommand } from "./command.js";
 import type { LocalDescription, LocalStart } from "./description.js";
+import { MAKE_IT_OWN_COMMAND } from "./discarded-files.js";
 import { hidePaths, listHiddenPaths, withoutDatabaseVariables } from "./machine-databases.js";
 import {
   imageFolder,
@@ -80,6 +81,21 @@ function chooseProjectScript(
   };
 }
 
+function chooseView(start: LocalStart, image: RunImage, plan: CommandPlan, program: string): MappedView {
+  const { argv, container, settings } = start;
+  const checks: ArgumentChecks = {
+    namesProgram: (words) => namesProgram(start, image, words),
+    namesOtherScript: (words) => (findNamedScript(start, image, words)?.place ?? "mapping") !== "mapping",
+  };
+  if (isUsersCommand(plan, argv, container, checks)) return viewForMappedCommand(start, image);
+  const view = viewWithoutDatabases(start, image, program);
+  // The arguments often start the user's own server, whose edits and files would otherwise be missed without a word.
+  const isOnlyForArguments = isUsersCommand(plan, argv, container, { ...checks, namesProgram: () => false });
+  if (!isOnlyForArguments || settings.cwdAccess !== undefined) return view;
+  const notice = `the arguments of container ${image.container} name a program, so it gets a private view of your files, in which it may miss your edits. To let it work in ${settings.cwd}, set cwdAccess (--cwd-access) to write. If they start your own server, ${MAKE_IT_OWN_COMMAND}`;
+  return { ...view, notice };
+}
+
 function chooseCommand(start: LocalStart, image: RunImage): ChosenCommand {
   const { container, settings, volumes } = start;
   const [mappedProgram] = start.argv;
@@ -88,14 +104,7 @@ function chooseCommand(start: LocalStart, image: RunImage): ChosenCommand {
     settings.args === false ? { ...container, command: [], args: [] } : container,
   );
   const args = plan.args.map((word) => rewriteVolumePaths(start, word, { mayBeScript: true }));
-  const checks: ArgumentChecks = {
-    namesProgram: (words) => namesProgram(start, image, words),
-    namesOtherScript: (words) => (findNamedScript(start, image, words)?.place ?? "mapping") !== "mapping",
-  };
-  const viewFor = (program: string): MappedView =>
-    isUsersCommand(plan, start.argv, container, checks)
-      ? viewForMappedCommand(start, image)
-      : viewWithoutDatabases(start, image, program);
+  const viewFor = (program: string): MappedView => chooseView(start, image, plan, program);
   if (plan.source === "mapping") {
     const script = plan.namesProgram ? findNamedScript(start, image, plan.args) : undefined;
     if (script?.place === "project") return chooseProjectScript(start, image, args, script);
@@ -144,7 +153,7 @@ function describeCommand(start: LocalStart, image: RunImage, { argv, view, shown
   const parts = [view, describePrivateFiles(start.folder, image), ...dataFolders, pod];
   return {
     argv,
-    shown,
+    shown: { ...shown, hasPrivateView: view.isManifestCommand && start.hasMounts },
     env: pod.env,
     workingDir: view.workingDir,
     stdin: image.hasStdin ? "pipe" : "ignore",

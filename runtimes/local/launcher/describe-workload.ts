@@ -33,7 +33,7 @@ function chooseView(start: LocalStart, args: readonly string[]): MachineView {
   const isManifestCommand = suppliesCode(start.argv, args, sources) || namesProgram(start, NO_IMAGE_FOLDERS, args);
   if (isManifestCommand && start.settings.network === undefined)
     throw new UserError(
-      "the container's arguments are a command or script, which would reach this machine's servers at localhost. To run it, choose --network pod or --network host. To run only your own command, pass --no-args",
+      "the container's arguments are a command or script, which would reach this machine's servers at localhost. To run it, choose --network pod or --network host, and add --cwd-access write if it must change your files. To run only your own command, pass --no-args",
     );
   return isManifestCommand && start.settings.cwdAccess !== "write"
     ? viewForManifestCommand(start, NO_IMAGE_FOLDERS, start.argv[0])

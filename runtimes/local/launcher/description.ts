@@ -15,6 +15,8 @@ export interface RunSettings extends Omit<ImageMapping, "image"> {
   /** Set for a cluster in memory, such as a test's, which usually ends before the user edits a file. */
   readonly isShortLived?: boolean;
   readonly warn: (line: string) => void;
+  /** Also gets each warning that names files whose changes are discarded. */
+  readonly onDiscard?: (notice: string) => void;
   /** Finds the Service for which the cluster holds a TCP port of this machine. */
   readonly findServiceAt?: (port: number) => Promise<string | undefined>;
 }

@@ -7,12 +7,14 @@ import type { PrivateWrites } from "./private-writes.js";
 const POLL_MS = 1000;
 const MAX_NAMES = 5;
 
+export const MAKE_IT_OWN_COMMAND = "put the whole command into yours, and set args to false (--no-args)";
+
 const formatFiles = (files: readonly string[]): string =>
   files.slice(0, MAX_NAMES).join(", ") + (files.length > MAX_NAMES ? ", …" : "");
 
 /**
  * Reports the first changes at once. Call the returned function when the process has ended: it reports what has been
- * added in the project since, such as the coverage that a program writes as it exits.
+ * added since, such as the coverage that a program writes as it exits.
  */
 export function reportDiscardedFiles({ container, settings }: LocalStart, writes: PrivateWrites): () => void {
   const project = realpathSync(settings.cwd);
@@ -21,18 +23,19 @@ export function reportDiscardedFiles({ container, settings }: LocalStart, writes
 
   function report(files: readonly string[], remedy: string): void {
     if (files.length === 0) return;
-    settings.warn(
-      `a command of pod ${container.pod} wrote to ${formatFiles(files)}. These changes are private, and end with its container. To keep them, ${remedy}`,
-    );
+    // The caches and logs of tools are in hidden folders, and must not crowd out the program's own output.
+    const ordered = files.toSorted((a, b) => Number(a.includes("/.")) - Number(b.includes("/.")));
+    const notice = `a command of pod ${container.pod} wrote to ${formatFiles(ordered)}. These changes are private, and end with its container. To keep them, ${remedy}`;
+    settings.warn(notice);
+    settings.onDiscard?.(notice);
   }
 
   function reportNewFiles(): void {
-    const isFirst = seen.size === 0;
     const files = writes.list().filter((file) => !seen.has(file));
     const inProject = files.filter(isInProject);
     const elsewhere = files.filter((file) => !isInProject(file));
     report(inProject, "set cwdAccess (--cwd-access) to write, which lets the commands of manifests change that folder");
-    if (isFirst) report(elsewhere, "write to a volume, or make it the mapping's own command");
+    report(elsewhere, `write to a volume, or ${MAKE_IT_OWN_COMMAND}`);
     for (const file of files) seen.add(file);
   }
 

@@ -4,7 +4,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { removeTreeSync } from "../../../host/files/remove-tree.js";
-import { buildOnce } from "../../cli/mockube.js";
+import { buildOnce, run } from "../../cli/mockube.js";
 import { hasNamespaces, hasTool } from "../../support/tools.js";
 import { container, DATA_MOUNT, DATA_VOLUME, exitOf, ONCE, pod, script, start, startPod } from "../fixtures.js";
 
@@ -104,7 +104,10 @@ describe.skipIf(!hasNamespaces() || !hasTool("kubectl"))("a command that a manif
       const cwd = createProject();
       const { exitCode, notices } = await runOnce({ cwd, command: ["./entry.sh"] }, { args: ["rm", "decoy"] });
       expect({ exitCode, files: readdirSync(cwd) }).toEqual({ exitCode: 0, files: ["decoy", "entry.sh"] });
-      expect(notices).toEqual([expect.stringMatching(/wrote to \S+decoy\. .* set cwdAccess/)]);
+      expect(notices).toEqual([
+        expect.stringMatching(/name a program, .* may miss your edits/),
+        expect.stringMatching(/wrote to \S+decoy\. .* set cwdAccess/),
+      ]);
     });
 
     it.each([
@@ -116,14 +119,38 @@ describe.skipIf(!hasNamespaces() || !hasTool("kubectl"))("a command that a manif
       expect({ notices, files: readdirSync(cwd) }).toEqual({ notices: [], files: ["decoy", "entry.sh", "served"] });
     });
 
-    it("gets another notice for the files that it writes as the cluster stops", async () => {
-      const cwd = createProject();
-      writeFileSync(`${cwd}/serve.sh`, "trap 'touch coverage; exit' TERM; touch log; sleep 999 & wait");
-      const { cluster, notices } = await start({ cwd, command: ["./entry.sh"] });
+    it("gets notices for the files that it writes as it stops, but not again in a fork", async () => {
+      const [cwd, outside] = [createProject(), folderWithDecoy()];
+      writeFileSync(
+        `${cwd}/serve.sh`,
+        `trap 'touch coverage ${outside}/report; exit' TERM; touch log; sleep 999 & wait`,
+      );
+      const { cluster, notices } = await start({ cwd, command: ["./entry.sh"], cwdAccess: "private" });
       await startPod(cluster, "app", { args: ["env", "sh", "serve.sh"] });
       await expect.poll(() => notices).toEqual([expect.stringContaining(`wrote to ${cwd}/log.`)]);
-      await cluster.stop();
-      expect(notices.slice(1)).toEqual([expect.stringContaining(`wrote to ${cwd}/coverage.`)]);
+      expect((await cluster.why("pod/app")).text).toContain("cannot change your files unless cwdAccess is write");
+      const fork = await cluster.fork();
+      await expect.poll(async () => (await fork.exec("pod/app", ["ls", "log"])).code).toBe(0);
+      await cluster.delete("pod/app");
+      expect(notices.slice(1)).toEqual([
+        expect.stringContaining(`wrote to ${cwd}/coverage.`),
+        expect.stringContaining(`wrote to ${outside}/report.`),
+      ]);
+      await fork.stop();
+      expect(notices.filter((notice) => notice.includes(`${outside}/report`))).toHaveLength(1);
+    });
+
+    it("has its files named by the down of a cluster in the background", async () => {
+      const [cwd, home] = [createProject(), folderWithDecoy()];
+      const mappings = [{ image: "app", command: ["./entry.sh"], network: "pod" }];
+      const config = { port: 0, dnsPort: 0, page: false, nodes: 1, pace: "instant", from: "pod.json", run: mappings };
+      writeFileSync(`${cwd}/config.json`, JSON.stringify(config));
+      writeFileSync(`${cwd}/pod.json`, JSON.stringify(pod("app", { args: ["touch", "log"] }, ONCE)));
+      const options = { cwd, env: { HOME: home } };
+      await run(["up", "--detach", "--config", "config.json"], options);
+      onTestFinished(async () => void (await run(["down", "--force"], options)));
+      await expect.poll(() => readFileSync(`${home}/.mockube/mockube.log`, "utf8")).toContain("wrote to");
+      expect((await run(["down"], options)).stderr).toContain(`wrote to ${cwd}/log.`);
     });
   });
 

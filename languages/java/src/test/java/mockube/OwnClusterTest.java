@@ -172,7 +172,7 @@ class OwnClusterTest {
     String output = output(allowed(java(List.of(), Mapping.class.getName())).start());
     assertContains("passed: 2, failed: 0", output);
     // The notice says that the program has the pod's network, or why this machine cannot provide it.
-    assertEquals(2, output.split("image example.com/shop").length, output);
+    assertEquals(2, output.split("example.com/shop").length, output);
   }
 
   @Mockube(args = {"--config", "src/test/resources/mapping.yaml"})
