@@ -88,6 +88,7 @@ function toRunImage(state: RunContainerState, image: StandInImage): RunImage {
     stopSignal: `SIG${image.stopSignal}`,
     terminationMessagePath: posix.resolve("/", config.terminationMessagePath ?? "/dev/termination-log"),
     hasStdin: container.stdin === true,
+    graceSeconds: Number(pod.spec.terminationGracePeriodSeconds ?? 30),
     needsItsPorts: needsItsPorts(state),
   };
 }

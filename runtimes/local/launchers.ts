@@ -28,7 +28,7 @@ const listWritableVolumes = ({ mounts }: RunContainer): string[] =>
   mounts.flatMap((mount) => (mount.kind === "folder" && !mount.readOnly ? mount.folder : []));
 const podNameOf = ({ image, pod }: RunContainer, namespace?: string): string =>
   `${image?.namespace ?? namespace}/${pod}`;
-const isWriter = (container: RunContainer): boolean => listWritableVolumes(container).length > 0;
+export const isWriter = (container: RunContainer): boolean => listWritableVolumes(container).length > 0;
 
 const REDIS_IMAGES = new Set(["redis", "valkey"]);
 const maySaveKeys = (container: RunContainer): boolean =>

@@ -54,6 +54,7 @@ export interface RunImage {
   readonly stopSignal: NodeJS.Signals;
   readonly terminationMessagePath: string;
   readonly hasStdin: boolean;
+  readonly graceSeconds: number;
   /** Whether the container cannot start on the host's network if another program has one of its ports. */
   readonly needsItsPorts: boolean;
 }

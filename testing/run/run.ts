@@ -13,6 +13,7 @@ import { describeDefaultNetwork, hasDefaultNetwork, networkOf } from "../../runt
 import { exchangeMessages, type FromProcess, type ToProcess } from "../../runtimes/local/messages.js";
 import { resolveProgram } from "../../runtimes/local/resolve-program.js";
 import { type OpenConnection, upgradeConnector } from "./connection.js";
+import { stopImageProcesses } from "./stop-image.js";
 
 export interface RunCommandOptions extends Omit<RunSettings, "cwd" | "server" | "warn"> {
   readonly command: readonly string[];
@@ -204,9 +205,12 @@ export async function runImage(
   });
   for (const signal of SIGNALS)
     process.on(signal, () => {
+      // A closing terminal or a service manager can send several signals, which must not cut a save short.
+      if (run.isEnding && signal === "SIGINT") void run.launcher.killAll();
+      if (run.isEnding) return;
       run.isEnding = true;
       run.send({ type: "detach" });
-      void run.launcher.killAll().then(() => run.finish(0));
+      void stopImageProcesses(run.launcher, warn).then((code) => run.finish(code));
     });
   if (hasDefaultNetwork(options)) warn(describeDefaultNetwork([image], "replica"));
   options.print(

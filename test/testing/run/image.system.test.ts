@@ -5,7 +5,18 @@ import { promisify } from "node:util";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { startCluster } from "../../../cluster/index.js";
 import { mockube, run, type Started } from "../../cli/mockube.js";
-import { countProcesses, exitOf, ONCE, pod, probed, SERVER, script, workload } from "../../runtimes/fixtures.js";
+import {
+  countProcesses,
+  DATA_MOUNT,
+  DATA_VOLUME,
+  exitOf,
+  ONCE,
+  pod,
+  probed,
+  SERVER,
+  script,
+  workload,
+} from "../../runtimes/fixtures.js";
 import { scratch } from "../../storage/helpers.js";
 import { buildOnce } from "../../support/build.js";
 import { hasNamespaces } from "../../support/tools.js";
@@ -53,6 +64,28 @@ describe.skipIf(!hasNamespaces())("mockube run --image", () => {
     command.kill("SIGINT");
     expect((await command.ended).code).toBe(0);
     await expect.poll(() => cluster.logs("pod/server", inShop)).not.toContain("listens");
+  });
+
+  it.each([
+    { end: "its grace period is over", graceSeconds: 0, code: 1 },
+    { end: "a second Ctrl-C", graceSeconds: 600, code: 1 },
+    { end: "it has saved", graceSeconds: 600, code: 0 },
+  ])("waits for a program with a volume until $end", async ({ end, graceSeconds, code }) => {
+    await using cluster = await startCluster({ nodes: 1 });
+    const text =
+      "trap 'echo saving; read -r _ </data/saved; exit' TERM; mkfifo /data/saved; echo serving; sleep 999 & wait";
+    const args = ["run", "--kubeconfig", cluster.kubeconfigFile, "--image", "app", "--", "sh", "-c", text];
+    const command = stopAfterTest(mockube(args));
+    await command.shows(/from now on/);
+    await cluster.apply(pod("db", DATA_MOUNT, { ...DATA_VOLUME, terminationGracePeriodSeconds: graceSeconds }));
+    await expect.poll(() => cluster.logs("pod/db")).toContain("serving");
+    command.kill("SIGINT");
+    if (graceSeconds > 0) await expect.poll(() => cluster.logs("pod/db")).toContain("saving");
+    if (end === "a second Ctrl-C") command.kill("SIGINT");
+    if (end === "it has saved") await cluster.exec("pod/db", ["sh", "-c", "echo >/data/saved"]);
+    const result = await command.ended;
+    expect(result).toMatchObject({ code, stderr: expect.stringContaining("waiting for these pods' programs to stop") });
+    expect(result.stderr.includes("may have lost data: default/db")).toBe(code === 1);
   });
 
   it("is refused by an isolated cluster, as in a class", async () => {
