@@ -57,7 +57,10 @@ const SHARED: ViteUserConfig = {
   plugins: [
     {
       name: "scripts-as-text",
-      transform: { filter: { id: /\.(sh|pl|py|md)$/ }, handler: (text) => `export default ${JSON.stringify(text)};` },
+      transform: {
+        filter: { id: /\.(sh|zsh|fish|pl|py|md)$/ },
+        handler: (text) => `export default ${JSON.stringify(text)};`,
+      },
     },
   ],
   resolve: {

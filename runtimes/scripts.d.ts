@@ -13,3 +13,13 @@ declare module "*.py" {
   const text: string;
   export default text;
 }
+
+declare module "*.zsh" {
+  const text: string;
+  export default text;
+}
+
+declare module "*.fish" {
+  const text: string;
+  export default text;
+}

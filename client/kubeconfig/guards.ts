@@ -5,14 +5,20 @@ import { realProcess } from "../../host/processes/real-process.js";
 const PRELOAD_OPTION = /--require "[^"]*[\\/]mockube-guard\.cjs" ?/g;
 const SUSPENDED = Symbol.for("mockube.guards-suspended");
 
+/** The folder of the shims, which is in the home folder. */
+export const SHIMS_FOLDER_NAME = ".mockube-shims";
+
 /** Returns the entries of a search path that belong to the guards, or else the others. */
 function filterEntries(env: NodeJS.ProcessEnv, name: string, areGuards: boolean): string[] {
   const folder = env.MOCKUBE_GUARD_FOLDER;
-  const isGuard = (entry: string): boolean => folder !== undefined && entry.startsWith(folder + path.sep);
+  const isGuard = (entry: string): boolean =>
+    folder !== undefined && (entry.startsWith(folder + path.sep) || entry.includes(`/${SHIMS_FOLDER_NAME}/`));
   return env[name]?.split(path.delimiter).filter((entry) => isGuard(entry) === areGuards) ?? [];
 }
 
-export const listShimFolders = (env: NodeJS.ProcessEnv): string[] => filterEntries(env, "PATH", true);
+export const listGuardsOnPath = (env: NodeJS.ProcessEnv): string[] => filterEntries(env, "PATH", true);
+
+export const withoutPreloadOption = (options: string): string => options.replace(PRELOAD_OPTION, "");
 
 /** Returns a copy of an environment, as it was before the guards were added. */
 export function withoutGuardVariables(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
@@ -21,7 +27,7 @@ export function withoutGuardVariables(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv
   const restored = {
     PATH: filterEntries(env, "PATH", false).join(path.delimiter),
     PYTHONPATH: filterEntries(env, "PYTHONPATH", false).join(path.delimiter),
-    NODE_OPTIONS: env.NODE_OPTIONS?.replace(PRELOAD_OPTION, ""),
+    NODE_OPTIONS: withoutPreloadOption(env.NODE_OPTIONS ?? ""),
     BASH_ENV: env.BASH_ENV?.startsWith(folder) ? usersBashEnv : env.BASH_ENV,
   };
   for (const [name, value] of Object.entries(restored)) {

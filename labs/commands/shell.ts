@@ -2,9 +2,10 @@
 import { execFile } from "node:child_process";
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { listShimFolders } from "../../client/kubeconfig/guards.js";
+import { listGuardsOnPath } from "../../client/kubeconfig/guards.js";
 import { CLUSTER_ENV_VARIABLES } from "../../client/kubeconfig/variables.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
+import { bashHook, fishHook, type PromptHook, quoteForFish, zshHook } from "../../testing/guard/prompt-hook.js";
 import { quoteForHostShell as quote } from "../../testing/process/shell-quote.js";
 import type { ShellInvocation } from "../../ui/server/terminal.js";
 
@@ -38,8 +39,6 @@ function fish_prompt; printf '%s$ ' (basename $PWD); end
 function fish_right_prompt; end
 end`;
 
-const quoteForFish = (word: string): string => `'${word.replace(/['\\]/g, "\\$&")}'`;
-
 async function writeStartupFile(file: string, text: string): Promise<string> {
   await mkdir(path.dirname(file), { recursive: true });
   await writeFile(file, text);
@@ -66,7 +65,7 @@ const keepsZdotdir = (shell: string, env: NodeJS.ProcessEnv): Promise<boolean> =
   });
 
 /** zsh looks up ZDOTDIR again for each startup file, so it is the user's only while one of theirs runs. */
-async function prepareZsh(shell: string, env: NodeJS.ProcessEnv, setup: string, folder: string) {
+async function prepareZsh(shell: string, env: NodeJS.ProcessEnv, setup: string, hook: PromptHook, folder: string) {
   const userFile = (name: string): string => sourceUserFile(`"\${ZDOTDIR:-$HOME}/${name}"`, "ZSH_SUBSHELL");
   const setZdotdir = env.ZDOTDIR && env.ZDOTDIR !== folder ? `ZDOTDIR=${quote(env.ZDOTDIR)}` : "unset ZDOTDIR";
   await writeStartupFile(
@@ -75,7 +74,7 @@ async function prepareZsh(shell: string, env: NodeJS.ProcessEnv, setup: string, 
   );
   await writeStartupFile(
     path.join(folder, ".zshrc"),
-    `ZDOTDIR=\${_mockube_zdotdir:-$HOME}\n${userFile(".zshrc")}${setup}${ZSH_PROMPT}`,
+    `${hook.define}ZDOTDIR=\${_mockube_zdotdir:-$HOME}\n${userFile(".zshrc")}${setup}${ZSH_PROMPT}${hook.start}`,
   );
   const zshEnv = { ...env, ZDOTDIR: folder };
   // Otherwise the user's files would run without ours, so run none.
@@ -85,29 +84,42 @@ async function prepareZsh(shell: string, env: NodeJS.ProcessEnv, setup: string, 
 /**
  * Writes startup files to `folder`. They set KUBECONFIG, and put a lab's `bin` and the guards' shims first in PATH. This
  * happens after the user's own startup files have run, because those often point KUBECONFIG at a real cluster.
+ * A hook puts the shims back before each prompt. With `staysOnCluster`, it also puts back the variables, and marks the prompt.
  */
 export async function prepareShell(
   shell: string,
   env: NodeJS.ProcessEnv,
   bin: string | undefined,
   folder: string,
+  { staysOnCluster = false } = {},
 ): Promise<ShellInvocation> {
-  const firstInPath = [...(bin ? [bin] : []), ...listShimFolders(env)];
+  const firstInPath = [...(bin ? [bin] : []), ...listGuardsOnPath(env)];
+  const kept = { env, bin, staysOnCluster };
   const setup = (bin ? LAB_ALIASES : "") + useCluster(env, firstInPath);
   switch (path.basename(shell)) {
     case "bash": {
-      const text = sourceUserFile("~/.bashrc", "BASH_SUBSHELL") + setup + BASH_PROMPT;
+      const hook = bashHook(kept);
+      const text = hook.define + sourceUserFile("~/.bashrc", "BASH_SUBSHELL") + setup + BASH_PROMPT + hook.start;
       return { argv: [shell, "--rcfile", await writeStartupFile(path.join(folder, "bashrc"), text)], env };
     }
-    case "zsh":
-      return prepareZsh(shell, env, bin ? `${setup}setopt interactive_comments\n` : setup, path.join(folder, "zsh"));
+    case "zsh": {
+      const zshSetup = bin ? `${setup}setopt interactive_comments\n` : setup;
+      return prepareZsh(shell, env, zshSetup, zshHook(kept), path.join(folder, "zsh"));
+    }
     case "fish": {
       // A global variable hides a universal one, which must not be erased because it is saved.
       const variables = CLUSTER_ENV_VARIABLES.map((name) =>
         env[name] ? `set -gx ${name} ${quoteForFish(env[name])}` : `set -q ${name}; and set -gx ${name} ''`,
       );
       const setPath = `set -gx PATH ${firstInPath.map(quoteForFish).join(" ")} $PATH`;
-      const commands = [...variables, setPath, bin ? FISH_LAB_ALIASES : "", FISH_PROMPT];
+      const hook = await writeStartupFile(path.join(folder, "hook.fish"), fishHook(kept));
+      const commands = [
+        ...variables,
+        setPath,
+        bin ? FISH_LAB_ALIASES : "",
+        FISH_PROMPT,
+        `source ${quoteForFish(hook)}`,
+      ];
       return { argv: [shell, "--init-command", commands.join("\n")], env };
     }
     default:

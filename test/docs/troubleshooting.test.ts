@@ -24,7 +24,7 @@ const WITH_EXAMPLE_VALUES: Readonly<Record<string, readonly [file: string, patte
   "store.db is damaged": ["storage/sqlite/open.ts", "… is damaged"],
   "credentials.json is damaged": ["cluster/state/credentials.ts", "… is damaged"],
   "mockube refused to run kubectl with your own kubeconfig": [
-    "testing/guard/scripts/shim.sh",
+    "testing/guard/scripts/checks.sh",
     "mockube refused to run … with your own kubeconfig",
   ],
   "wget: bad address 'example.com'": ["simulation/commands/network/wget.ts", "bad address '…'"],

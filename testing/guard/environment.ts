@@ -14,6 +14,8 @@ export interface GuardFolder {
   readonly own: OwnClusters;
   /** What a program gets if it has lost KUBECONFIG. */
   readonly kubeconfig: string;
+  /** The path of each program's shim, even if the program is not installed. */
+  readonly shims: readonly string[];
   /** The value that the user's BASH_ENV had, and the one that replaces it. */
   readonly bashEnv?: { readonly users: string; readonly guarded: string };
 }
@@ -22,22 +24,23 @@ export const pathsIn = (folder: string) => ({
   settings: path.join(folder, "settings.json"),
   bashEnv: path.join(folder, "bash-env"),
   python: path.join(folder, "python"),
-  /** Each shim has a folder of its own, so that it can be on the PATH without the others. */
-  shim: (program: string): string => path.join(folder, "shims", program, program),
+  /** This folder has no program. It is on the PATH so that a shim finds its run even without MOCKUBE_GUARD_FOLDER. */
+  run: path.join(folder, "mockube-run"),
+  checks: path.join(folder, "mockube-run", "checks"),
 });
 
 /** Returns the folder that an environment names. A program that outlives its run has none. */
 export function readGuardFolder(folder: string | undefined): GuardFolder | undefined {
   try {
     if (!folder) return undefined;
-    const { own, kubeconfig, bashEnv } = JSON.parse(readFileSync(pathsIn(folder).settings, "utf8"));
-    return { path: folder, own: { ...own, servers: new Map(own.servers) }, kubeconfig, bashEnv };
+    const { own, kubeconfig, shims = [], bashEnv } = JSON.parse(readFileSync(pathsIn(folder).settings, "utf8"));
+    return { path: folder, own: { ...own, servers: new Map(own.servers) }, kubeconfig, shims, bashEnv };
   } catch {
     return undefined;
   }
 }
 
-function isProgram(file: string): boolean {
+export function isProgram(file: string): boolean {
   try {
     const stats = statSync(file, { throwIfNoEntry: false });
     return stats?.isFile() === true && (stats.mode & 0o111) !== 0;
@@ -46,13 +49,16 @@ function isProgram(file: string): boolean {
   }
 }
 
-function shellVariables({ path: folder, bashEnv }: GuardFolder, { PATH, BASH_ENV }: NodeJS.ProcessEnv) {
+function shellVariables({ path: folder, shims, bashEnv }: GuardFolder, { PATH, BASH_ENV, SHLVL }: NodeJS.ProcessEnv) {
   const paths = pathsIn(folder);
   // A shim for a missing program would deceive `command -v helm || install`.
-  const isInstalled = (name: string) => PATH?.split(":").some((entry) => isProgram(path.join(entry, name)));
-  const shims = SHIMMED_PROGRAMS.filter(isInstalled).map((name) => path.dirname(paths.shim(name)));
+  const isInstalled = (shim: string) =>
+    PATH?.split(":").some((entry) => isProgram(path.join(entry, path.basename(shim))));
+  const shimFolders = shims.filter(isInstalled).map((shim) => path.dirname(shim));
   return {
-    ...(PATH && { PATH: [...shims, PATH].join(":") }),
+    ...(PATH && { PATH: [...shimFolders, paths.run, PATH].join(":") }),
+    // An outermost `bash -c` whose input is a socket, as are Node's pipes, reads ~/.bashrc instead of BASH_ENV.
+    ...(!(Number(SHLVL) >= 1) && { SHLVL: "1" }),
     ...(!BASH_ENV && { BASH_ENV: paths.bashEnv }),
     // A test that makes up another value is about exactly that.
     ...(bashEnv && BASH_ENV === bashEnv.users && { BASH_ENV: bashEnv.guarded, MOCKUBE_USER_BASH_ENV: BASH_ENV }),

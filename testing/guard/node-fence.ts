@@ -3,6 +3,7 @@
  * it covers proxies and connections that are already open, and spares other services at the same address.
  */
 import type { ClientRequest, OutgoingHttpHeaders } from "node:http";
+import type { ClientHttp2Stream } from "node:http2";
 import type { Socket } from "node:net";
 import { realProcess } from "../../host/processes/real-process.js";
 
@@ -11,21 +12,26 @@ interface UndiciMessage {
   readonly socket: Socket;
 }
 
+interface Http2Message {
+  readonly stream: ClientHttp2Stream;
+  readonly headers: OutgoingHttpHeaders;
+}
+
 /** A request to a proxy has a whole URL as its path. */
 const urlOf = (origin: string | URL, target: string): string =>
   target.startsWith("/") ? `${String(origin).replace(/\/$/, "")}${target}` : target;
 
-/** HTTP/2 headers are an object, or a flat list of names and values. */
-function pathOf(headers: OutgoingHttpHeaders | readonly string[] = {}): string {
-  if (!Array.isArray(headers)) return String((headers as OutgoingHttpHeaders)[":path"] ?? "/");
-  return headers.find((_, index) => index % 2 === 1 && headers[index - 1] === ":path") ?? "/";
+/** A client that checks the certificate against another name sends that name, so the connection's address counts too. */
+function listHttp2Urls(headers: OutgoingHttpHeaders, { remoteAddress, remotePort, remoteFamily }: Socket): string[] {
+  const peer = remoteFamily === "IPv6" ? `[${remoteAddress}]:${remotePort}` : `${remoteAddress}:${remotePort}`;
+  const hosts = [headers[":authority"] ?? headers.host, peer];
+  return hosts.map((host) => urlOf(`${headers[":scheme"]}://${host}`, String(headers[":path"] ?? "/")));
 }
 
 /** `check` returns the error with which a request to that URL fails, if any. */
 export function fenceNodeRequests(check: (url: string) => Error | undefined): void {
   // Unlike imports, these are never a test's mocks.
   const { prototype } = realProcess.getBuiltinModule("node:http").ClientRequest;
-  const http2 = realProcess.getBuiltinModule("node:http2");
   const { subscribe } = realProcess.getBuiltinModule("node:diagnostics_channel");
 
   // Nothing is sent before a request has its socket.
@@ -43,15 +49,13 @@ export function fenceNodeRequests(check: (url: string) => Error | undefined): vo
     if (refusal) socket.destroy(refusal);
   });
 
-  const { connect } = http2;
-  Reflect.set(http2, "connect", (...args: Parameters<typeof connect>) => {
-    const session = connect(...args);
-    const { request } = session;
-    session.request = (headers, options) => {
-      const refusal = check(urlOf(args[0], pathOf(headers)));
-      if (refusal) throw refusal;
-      return request.call(session, headers, options);
-    };
-    return session;
+  // A channel spares each process the loading of node:http2. The request is queued by now, and closing only its stream
+  // or its session would send it first.
+  subscribe("http2.client.stream.start", (message) => {
+    const { stream, headers } = message as Http2Message;
+    // A session shows its socket through a proxy that forbids `destroy`, but this method returns the socket itself.
+    const socket = stream.session?.socket.off("close", check);
+    const refusal = socket && listHttp2Urls(headers, socket).map(check).find(Boolean);
+    if (refusal) socket.destroy(refusal);
   });
 }

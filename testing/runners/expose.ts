@@ -1,4 +1,6 @@
 /** Makes a cluster the one that the code under test finds, through `mockube/register` or else through `KUBECONFIG`. */
+
+import { saveReplacedKubeconfigs } from "../guard/node-process.js";
 import type { Endpoint, StallNotice } from "../redirect/messages.js";
 import { endChoiceOfOwnCluster, pushKubeconfig } from "./kubeconfig-env.js";
 import { currentRedirect, type RedirectScope, updateSelection } from "./redirect.js";
@@ -30,6 +32,7 @@ export async function exposeCluster<C extends Endpoint & { readonly kubeconfigFi
     const cluster = await start();
     const popKubeconfig = pushKubeconfig(cluster.kubeconfigFile, owner);
     const release = async (): Promise<void> => {
+      saveReplacedKubeconfigs();
       endChoiceOfOwnCluster();
       popKubeconfig();
     };
@@ -38,6 +41,7 @@ export async function exposeCluster<C extends Endpoint & { readonly kubeconfigFi
 
   const scope: RedirectScope = { level };
   const release = async (): Promise<void> => {
+    saveReplacedKubeconfigs();
     endChoiceOfOwnCluster();
     if (redirect.scopes.delete(scope)) await updateSelection(redirect, { hasScopeEnded: true });
   };

@@ -19,6 +19,7 @@ import { createTemporaryFolder, keepFolder, removeTemporaryFolder } from "../../
 import { UserError } from "../../../host/user-error.js";
 import { findOuterIds, withIds } from "../../../runtimes/common/user-ids.js";
 import { withWatchdog } from "../../../runtimes/local/watchdog.js";
+import { areGuardsOff } from "../../../testing/guard/own-clusters.js";
 import { guardForkingEnvironment, refuseOwnKubeconfig } from "../../../testing/guard/wrapped-command.js";
 import type { ClusterPage } from "../../../ui/server/index.js";
 import { addClusterFlags, anonymousAccessWarning, commandLineFlags } from "../../flags/cluster-flags.js";
@@ -89,12 +90,13 @@ function requireTerminal(command: Command): void {
 }
 
 /** The startup files of an interactive shell often set KUBECONFIG, or put kubectl's folder before the shims. */
-async function guardInteractiveShell(argv: readonly string[], env: NodeJS.ProcessEnv) {
+async function guardInteractiveShell(argv: readonly string[], env: NodeJS.ProcessEnv, folder: string) {
   const [shell, ...options] = argv;
   const isInteractive = options.length === 0 ? isatty(0) : options.join(" ") === "-i";
-  const folder = env.MOCKUBE_GUARD_FOLDER;
-  if (!folder || !isInteractive || !/(^|\/)(bash|zsh|fish)$/.test(shell)) return { argv, env };
-  const start = await (await import("../../../labs/commands/shell.js")).prepareShell(shell, env, undefined, folder);
+  if (areGuardsOff(env) || process.platform === "win32" || !isInteractive || !/(^|\/)(bash|zsh|fish)$/.test(shell))
+    return { argv, env };
+  const { prepareShell } = await import("../../../labs/commands/shell.js");
+  const start = await prepareShell(shell, env, undefined, folder, { staysOnCluster: true });
   return { argv: [...start.argv, ...options], env: start.env };
 }
 
@@ -150,7 +152,7 @@ async function exec(
       );
       const start = page
         ? await (await import("./shell.js")).prepareClusterShell(page.url, env, path.join(folder, "shell"))
-        : await guardInteractiveShell(argv, env);
+        : await guardInteractiveShell(argv, env, path.join(folder, "shell"));
       process.exitCode = await runInTerminal(withIds(start.argv, findOuterIds(flags)), start.env)
         .finally(release)
         .finally(stopWatching);

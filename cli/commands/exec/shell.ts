@@ -19,7 +19,7 @@ export async function prepareClusterShell(
 ): Promise<ShellInvocation> {
   const bin = await createBin(folder, process.argv[1]);
   const PATH = [bin, env.PATH ?? process.env.PATH].join(path.delimiter);
-  const shell = await prepareShell(chooseShell(env), { ...env, PATH }, bin, folder);
+  const shell = await prepareShell(chooseShell(env), { ...env, PATH }, bin, folder, { staysOnCluster: true });
   print(
     "This shell uses a temporary cluster.",
     `  web UI  ${pageUrl}`,

@@ -105,6 +105,17 @@ def test_a_child_without_the_guards():
     run(tests).assert_outcomes(passed=4)
 
 
+def test_says_where_it_has_saved_a_replaced_kubeconfig(run, pytester, cluster):
+    tests = """
+def test_replaces(cluster):
+    subprocess.run("sh", input='cat "$KUBECONFIG" >~/.kube/config', text=True, check=True)
+"""
+    result = run(tests)
+    [copy] = pytester.path.glob(".kube/config.*")
+    assert copy.read_text() == Path(cluster.kubeconfig).read_text()
+    assert f"Its old content is in {copy}" in result.stderr.str()
+
+
 @pytest.mark.parametrize("choice", ["KUBECONFIG", "MOCKUBE_OWN_CLUSTER", "deselection"])
 def test_lets_a_test_use_the_own_cluster_on_purpose(run, monkeypatch, cluster, choice):
     tests = f"""

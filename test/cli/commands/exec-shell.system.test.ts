@@ -52,6 +52,16 @@ describe.runIf(hasTool("kubectl") && hasTool("zsh"))("mockube exec without a com
     expect(existsSync(kubeconfig)).toBe(false);
   });
 
+  it.each([[[]], [["--", "bash"]]])("keeps its cluster after the startup file is read again, with %j", async (args) => {
+    const terminal = openTerminal("bash", ...args);
+    await terminal.shows(/\(mockube\) /);
+    terminal.type("source ~/.bashrc");
+    await terminal.shows(/mockube: put back KUBECONFIG/);
+    terminal.type("command kubectl get nodes -o name; exit");
+    await terminal.shows(/node\/node-0/);
+    expect(await terminal.exitCode).toBe(0);
+  });
+
   it("fails after --, where a script's variable may have been empty", async () => {
     const terminal = openTerminal("sh", "--");
     await terminal.shows(/missing required argument 'command'/);

@@ -39,9 +39,39 @@ describe("the user's clusters", () => {
   it.each([
     [".zshrc", 'export KUBECONFIG="$KUBECONFIG:$HOME/clusters/work"'],
     [".config/fish/config.fish", "set -gx KUBECONFIG ~/clusters/work"],
+    [".bash_login", 'export KUBE_CONFIG_PATH="$HOME"/clusters/work'],
+    [".zlogin", "alias work='export KUBECONFIG=~/clusters/work'"],
+    [".config/fish/conf.d/kube.fish", "set -l all ~/clusters\nset -x KUBECONFIG $all/work"],
   ])("include those that %s sets", (file, line) =>
     expect(serversOf({ HOME: scratchHome({ [file]: line, "clusters/work": text }).home })).toEqual([OWN_SERVER]),
   );
+
+  const SETS = "export KUBECONFIG=~/clusters/work";
+  // biome-ignore-start lint/suspicious/noTemplateCurlyInString: this is the shell's syntax
+  it.each<[string, Record<string, string>, Record<string, string>?]>([
+    ["an inherited ZDOTDIR", { "zsh/.zshenv": SETS }, { ZDOTDIR: "zsh" }],
+    [
+      "a ZDOTDIR that .zshenv sets",
+      {
+        ".zshenv": 'export ZDOTDIR="${XDG_CONFIG_HOME:-${HOME}/.config}/zsh"\n# ZDOTDIR=/old',
+        ".config/zsh/.zshrc": SETS,
+      },
+    ],
+    ["XDG_CONFIG_HOME", { "xdg/fish/config.fish": SETS }, { XDG_CONFIG_HOME: "xdg" }],
+    ["a sourced file", { ".bashrc": '[ -f ~/a ] && . ~/a; source "$HOME/b c"', a: ". ~/.bashrc", "b c": SETS }],
+    ["a sourced folder", { ".bashrc": 'for f in ~/.bashrc.d/*.sh; do\n. "$f"\ndone', ".bashrc.d/kube.sh": SETS }],
+  ])("include those that are set through %s", (_, files, folders = {}) => {
+    const { home } = scratchHome({ ...files, "clusters/work": text });
+    const variables = Object.entries(folders).map(([name, folder]) => [name, path.join(home, folder)]);
+    expect(serversOf({ HOME: home, ...Object.fromEntries(variables) })).toEqual([OWN_SERVER]);
+  });
+  // biome-ignore-end lint/suspicious/noTemplateCurlyInString: this is the shell's syntax
+
+  it("include those of a universal variable of fish", () => {
+    const { home, write } = scratchHome({ "my-work": text });
+    write(".config/fish/fish_variables", `SETUVAR --export KUBECONFIG:/none\\x1e${home}/my\\x2dwork\n`);
+    expect(serversOf({ HOME: home })).toEqual([OWN_SERVER]);
+  });
 
   it("are not read from a pipe", () => {
     const { home } = scratchHome({});

@@ -1,9 +1,11 @@
 import { execFile } from "node:child_process";
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import http from "node:http";
+import http2 from "node:http2";
 import type { AddressInfo } from "node:net";
 import path from "node:path";
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { installedProject, VITEST } from "../runners/project.js";
 import { kubeconfigFor } from "./scratch-home.js";
 
@@ -74,16 +76,53 @@ describe("a process that has imported a test helper", () => {
       await attempt(() => get(SERVER.replace("127.0.0.1", "localhost") + "/apis"));
       await attempt(() => get(SERVER, { path: SERVER + "/api/v1" }));
       await attempt(() => fetch(SERVER + "/api/v1", { method: "POST", body: "{}" }));
-      await attempt(() => http2.connect(SERVER).on("error", () => {}).request({ ":path": "/api" }));
-      await attempt(() => http2.connect(SERVER).on("error", () => {}).request([":method", "GET", ":path", "/api"]));
       await get(SERVER + "/other-service");`,
       { before },
     );
     const refusal = new RegExp(
       `^mockube refused a request to your own cluster, ${server}\\. .*mockube/register.*=allow$`,
     );
-    expect(lines(output)).toEqual(Array(6).fill(expect.stringMatching(refusal)));
+    expect(lines(output)).toEqual(Array(4).fill(expect.stringMatching(refusal)));
     expect(received).toEqual(["/open", "/open", "/other-service"]);
+  });
+
+  it("sends nothing of a refused HTTP/2 request, on a new or an open connection", async () => {
+    const own2 = http2.createServer((request, response) => response.end(String(received.push(request.url))));
+    onTestFinished(() => void own2.close());
+    await once(own2.listen(0, "127.0.0.1"), "listening");
+    const url = `http://127.0.0.1:${(own2.address() as AddressInfo).port}`;
+    write("http2.yaml", kubeconfigFor(url));
+    const output = await runGuarded(
+      `const connect = () => http2.connect("${url}").on("error", () => {});
+      const send = (session, headers) => new Promise((resolve, reject) =>
+        session.request(headers).on("response", resolve).on("error", reject));
+      const open = connect();
+      await send(open, { ":path": "/open" });
+      await attempt(() => send(open, { ":method": "DELETE", ":path": "/api" }));
+      await attempt(() => send(connect(), [":method", "GET", ":path", "/api"]));
+      await attempt(() => send(connect(), { ":authority": "kubernetes", ":path": "/api" }));
+      await send(connect(), { ":path": "/last" });`,
+      { variables: { KUBECONFIG: path.join(folder, "http2.yaml") } },
+    );
+    expect(lines(output)).toEqual(Array(3).fill(expect.stringContaining("refused a request to your own cluster")));
+    expect(received).toEqual(["/open", "/last"]);
+  });
+
+  it("saves a kubeconfig that a test's child has replaced, before the next test", async () => {
+    const KUBECONFIG = path.join(folder, "replaced.yaml");
+    write("replaced.yaml", kubeconfigFor(server));
+    write("replace.sh", 'cat "$KUBECONFIG" >replaced.yaml');
+    write(
+      "replace.mjs",
+      `import { execSync } from "node:child_process";
+      import { it } from "node:test";
+      import { clusterPerTest } from "mockube/node-test";
+      clusterPerTest({ nodes: 0 });
+      it("replaces", () => void execSync("sh <replace.sh"));
+      it("ends without an exit event", () => process.reallyExit(0));`,
+    );
+    const [, copy] = /Its old content is in (.*)/.exec(await run(["replace.mjs"], { KUBECONFIG })) ?? [];
+    expect(readFileSync(copy, "utf8")).toBe(kubeconfigFor(server));
   });
 
   it("refuses a child that is given the user's kubeconfig", async () => {
@@ -119,7 +158,7 @@ describe("a process that has imported a test helper", () => {
 
   it("lets a child delete what an earlier one has written to the home folder", async () => {
     await runGuarded(`for (const script of ["echo a >~/token", "rm ~/token", "test ! -e ~/token"]) execSync(script);`);
-    expect(readdirSync(home)).toEqual([".kube"]);
+    expect(readdirSync(home)).toEqual([".kube", ".mockube-shims"]);
   });
 
   const USES_OWN_CLUSTER = `await get(SERVER + "/api"); console.log(String(execSync('echo "$HOME" ' + OWN)));`;
@@ -142,6 +181,65 @@ describe("a process that has imported a test helper", () => {
       variables: { HOME },
     });
     expect([output, readdirSync(HOME)]).toEqual([`true ${HOME}\n\n`, []]);
+  });
+});
+
+describe("a Node process with the preload", () => {
+  /** Runs a shell script below a process that has imported a helper. */
+  const runBelow = (script: string, variables = {}): Promise<string> =>
+    runGuarded(`cp.spawnSync("sh", ["-c", ${JSON.stringify(script)}], { stdio: "inherit" });`, {
+      variables: { NODE: process.execPath, NODE_OPTIONS: undefined, PYTHONPATH: undefined, ...variables },
+    });
+
+  it("does not load node:http2", async () =>
+    expect(await runBelow(`"$NODE" -p 'process.moduleLoadList.filter((name) => /http2$/.test(name))'`)).toBe("[]\n"));
+
+  it("guards a worker thread that has variables of its own", async () => {
+    write(
+      "worker.mjs",
+      `import { isMainThread, Worker, workerData } from "node:worker_threads";
+      const options = { env: { STAGE: "test" }, workerData: process.env.SERVER };
+      if (isMainThread) for (const more of [{}, { execArgv: [] }]) new Worker(import.meta.filename, { ...options, ...more });
+      else await fetch(workerData + "/api").catch((error) => console.log(process.env.STAGE, process.env.KUBECONFIG, error.cause.message));`,
+    );
+    const refusal = expect.stringMatching(/^test \/dev\/null\/\S+ mockube refused a request/);
+    expect(lines(await runBelow('"$NODE" worker.mjs'))).toEqual([refusal, refusal]);
+    expect(received).toEqual([]);
+  });
+
+  describe("and an --env-file", () => {
+    beforeAll(() => {
+      write("setup.cjs", "globalThis.setups = (globalThis.setups ?? 0) + 1;");
+      write("first.env", "NODE_OPTIONS=--require ./missing.cjs");
+      write("last.env", 'NODE_OPTIONS="--require ./setup.cjs"\r\nPYTHONPATH=src\r\n');
+      write(
+        "app.cjs",
+        `const { argv, env } = process;
+        fetch(env.SERVER + "/api").catch(() => console.log(globalThis.setups, argv.slice(2), env.PYTHONPATH.split(":").slice(1).join()));`,
+      );
+    });
+
+    it("has both the file's options and the guards", async () => {
+      const output = await runBelow('"$NODE" --env-file first.env --env-file-if-exists=last.env app.cjs -a "b c"');
+      expect(output).toBe("1 [ '-a', 'b c' ] src\n");
+      expect(received).toEqual([]);
+    });
+
+    it("prefers the user's own variable to the file, as Node does", async () => {
+      const output = await runBelow('"$NODE" --env-file=last.env app.cjs', { NODE_OPTIONS: "--no-warnings" });
+      expect(output).toBe("undefined [] src\n");
+    });
+
+    it("stops if it cannot start again, and runs after following the advice", async () => {
+      const fork = `"$NODE" -e 'child_process.fork("app.cjs", { execArgv: ["--env-file=last.env"] })' 2>&1`;
+      const output = await runBelow(`${fork}; NODE_OPTIONS="$NODE_OPTIONS --require ./setup.cjs" ${fork}`);
+      expect(lines(output)).toEqual([
+        expect.stringMatching(
+          /^mockube stopped Node, .* in last\.env, .* Append --require \.\/setup\.cjs to the variable/,
+        ),
+        "1 [] src",
+      ]);
+    });
   });
 });
 

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { withoutGuardVariables } from "../../../client/kubeconfig/guards.js";
@@ -28,7 +28,12 @@ function guardedUser(files: Record<string, string> = {}, variables: (home: strin
     const { stdout, stderr } = spawnSync(program, args, { env, cwd: home, encoding: "utf8", stdio: ["ignore"] });
     return stdout + stderr;
   }
-  return { home, write, read, install, run, guard, plain };
+  /** Ends the run, and runs a script in the user's own terminal. */
+  function runLater(script: string): string {
+    removeTreeSync(folder.path);
+    return run(script, undefined, usersEnv);
+  }
+  return { home, write, read, install, run, runLater, guard, plain, usersEnv };
 }
 
 describe("the shims for kubectl and helm", () => {
@@ -41,6 +46,9 @@ describe("the shims for kubectl and helm", () => {
     "KUBECONFIG=~/.kube/config kubectl exec db -- psql --help",
     "KUBECONFIG=~/.kube/config helm -n template install shop .",
     "KUBECONFIG=~/.kube/config helm template . --validate",
+    "KUBECONFIG=~/.kube/config helm template . --dry-run=none",
+    "KUBECONFIG=~/.kube/config helm template --dry-run=client . --dry-run=false",
+    "KUBECONFIG=~/.kube/config kubectl version --client=0",
   ])("refuse %s", (script) => {
     const { run, install } = guardedUser();
     install("helm");
@@ -54,6 +62,7 @@ describe("the shims for kubectl and helm", () => {
     "kubectl -n shop config get-contexts",
     "kubectl delete --help",
     "helm template shop .",
+    "helm template --dry-run=client .",
     "helm --namespace=shop repo list",
     "MOCKUBE_OWN_CLUSTER=allow kubectl get pods",
   ])("let %s pass with the user's kubeconfig", (command) => {
@@ -94,6 +103,65 @@ describe("the shims for kubectl and helm", () => {
     install("kubectl", "echo real");
     expect(run('PATH=$(echo "$PATH" | sed "s|$HOME/bin|$HOME/manager:&|"); kubectl')).toBe("real\n");
     expect(run('mkdir copy; cp "$(command -v kubectl)" copy; PATH=~/copy:$PATH; kubectl')).toBe("real\n");
+  });
+});
+
+describe("a recorded path of a shim", () => {
+  const RECORDS = `mkdir link copy script; shim=$(command -v kubectl); ln -s "$shim" link; cp "$shim" copy
+printf '#!/bin/sh\\nexec "%s" "$@"' "$shim" >script/kubectl; chmod +x script/kubectl`;
+  const KINDS = ["link", "copy", "script"];
+
+  it.each(KINDS)("runs the real program unchanged after the run, as a %s", (kind) => {
+    const { run, runLater, install, home } = guardedUser();
+    install("kubectl", 'echo "[$KUBECONFIG] $PATH $*"');
+    run(RECORDS);
+    const script = `${kind}/kubectl get pods; PATH=${kind} kubectl --kubeconfig .kube/config get pods`;
+    expect(runLater(script)).toBe(
+      `[] ${home}/bin:/usr/bin:/bin get pods\n[] ${kind} --kubeconfig .kube/config get pods\n`,
+    );
+  });
+
+  it("never runs itself, even if it has replaced the real program", () => {
+    // tofu is not installed elsewhere on the machine.
+    const { run, runLater, install } = guardedUser();
+    install("tofu");
+    run(`${RECORDS.replaceAll("kubectl", "tofu")}; cp "$shim" bin`);
+    expect(runLater("PATH=link:copy:script:$PATH; tofu; echo $?")).toMatch(
+      /^127\nmockube: .* which is not installed\n$/,
+    );
+  });
+
+  it("is guarded in a later run, which does not take it for the real program", () => {
+    const { run, runLater, usersEnv, home } = guardedUser();
+    run(RECORDS);
+    const env = { ...usersEnv, PATH: `${home}/link:${usersEnv.PATH}` };
+    const folder = writeGuardFolder(findOwnClusters(env), "/later", env);
+    const guarded = withGuardVariables(env, folder, { command: [] });
+    expect(run("link/kubectl get pods --kubeconfig .kube/config", undefined, guarded)).toMatch(REFUSAL);
+    expect(run('kubectl get pods; ln -sf "$(command -v kubectl)" link', undefined, guarded)).toBe("/later\n");
+    removeTreeSync(folder.path);
+    expect(runLater("KUBECONFIG=mine link/kubectl")).toBe("mine\n");
+  });
+
+  it("finds its run by the PATH alone", () =>
+    expect(guardedUser().run(`/usr/bin/env -i HOME="$HOME" PATH="$PATH" sh -c 'kubectl get pods; :'`)).toBe(
+      "/test's\n",
+    ));
+
+  it.runIf(process.platform === "linux")("finds its run by its parent alone", () =>
+    expect(guardedUser().run('/usr/bin/env -i HOME="$HOME" "$(command -v kubectl)" get pods; :')).toBe("/test's\n"),
+  );
+
+  it("is in a private folder, or else in that of the run", () => {
+    const { home, usersEnv } = guardedUser();
+    const shims = path.join(home, ".mockube-shims");
+    expect(statSync(shims).mode & 0o777).toBe(0o700);
+    removeTreeSync(shims);
+    mkdirSync(shims);
+    chmodSync(shims, 0o777);
+    const folder = writeGuardFolder(findOwnClusters(usersEnv), "/test's", usersEnv);
+    onTestFinished(() => removeTreeSync(folder.path));
+    expect(folder.shims.filter((shim) => shim.startsWith(folder.path) && existsSync(shim))).toHaveLength(5);
   });
 });
 
@@ -157,6 +225,13 @@ describe("bash", () => {
     },
   );
 
+  it.each([undefined, "0"])("does not take a socket for a remote login if SHLVL is %s", (SHLVL) => {
+    const { guard } = guardedUser({ ".bashrc": SETS }, () => ({ SHLVL }));
+    const script = 'echo "$KUBECONFIG"; env -i HOME="$HOME" /bin/bash -c "printenv KUBECONFIG"';
+    // Node's pipes are sockets.
+    expect(spawnSync("bash", ["-c", script], { env: guard(), encoding: "utf8" }).stdout).toBe("/test's\n/test's\n");
+  });
+
   it("lets a script write to the user's BASH_ENV", () => {
     const { run, read } = guardedUser({ job: "export A=1\n" }, (home) => ({ BASH_ENV: `${home}/job` }));
     expect(run(`echo export B=2 >>$BASH_ENV; sed -i.old s/1/3/ "$BASH_ENV"; bash -c 'echo $A$B'`)).toBe("32\n");
@@ -201,6 +276,13 @@ describe("the preload for Python", () => {
     expect(guardedUser({}, () => ({ PATH: process.env.PATH })).run(script, ["python3", "-c"])).toBe("/test's\n");
   });
 
+  it.skipIf(!hasTool("python3"))("accepts variables that are bytes", () => {
+    const script = `import os, subprocess
+for env in (os.environb, {b"HOME": os.environb[b"HOME"]}): subprocess.run(["/usr/bin/printenv", "KUBECONFIG"], env=env)`;
+    const { run } = guardedUser({}, () => ({ PATH: process.env.PATH }));
+    expect(run(script, ["python3", "-c"])).toBe("/test's\n/test's\n");
+  });
+
   it.skipIf(!hasTool("python3"))("supplies a missing KUBECONFIG, and runs the module that it hides", () => {
     const { run, write } = guardedUser({ "lib/sitecustomize.py": "print('own')" }, (home) => ({
       PATH: process.env.PATH,
@@ -225,6 +307,7 @@ describe("the guards' variables", () =>
     const { guard, plain } = guardedUser({}, (home) => ({
       BASH_ENV: path.join(home, "job"),
       PYTHONPATH: "lib",
+      SHLVL: "1",
       NODE_OPTIONS: "--no-warnings",
     }));
     const guarded = { ...guard(), NODE_OPTIONS: '--require "/a b/mockube-guard.cjs" --no-warnings' };

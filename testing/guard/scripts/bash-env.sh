@@ -20,10 +20,12 @@ _mockube_restore_kubeconfig() {
 
 # A shim takes itself off the PATH before it runs its program, which may be a script. Only a login shell brings it back.
 _mockube_restore_shims() {
-  local shims
-  for shims in "$_mockube_folder"/shims/*; do
-    shopt -q login_shell || [[ ${PATH-} != "${_mockube_before[2]}" && :${_mockube_before[2]}: == *":$shims:"* ]] || continue
-    if type -P "${shims##*/}" >/dev/null; then PATH=$shims:$PATH; fi
+  local shim
+  for shim in "${_mockube_shims[@]}"; do
+    shopt -q login_shell || [[ ${PATH-} != "${_mockube_before[2]}" && :${_mockube_before[2]}: == *":${shim%/*}:"* ]] || continue
+    type -P "${shim##*/}" >/dev/null || continue
+    [[ :$PATH: == *":$_mockube_run:"* ]] || PATH=$_mockube_run:$PATH
+    PATH=${shim%/*}:$PATH
   done
 }
 

@@ -1,102 +1,67 @@
-# shellcheck shell=sh disable=SC2154,SC2030,SC2031,SC2016 # folder.ts puts the settings and find-own.sh before this text
+# shellcheck shell=sh disable=SC2154,SC2030,SC2031,SC3013,SC3067 # shims.ts puts the settings before this text; every sh has -ef and -O
 
-# Stands before kubectl, helm, terraform, tofu or env on the PATH. Its variables have a prefix or are in a subshell,
-# because the program would inherit a change of an exported one.
+# mockube puts this script before kubectl, helm, terraform, tofu or env on the PATH. During a run, it keeps the program
+# away from your own cluster. Otherwise it only starts the program, because a link or a script may have recorded its path.
+# Its variables have a prefix or are in a subshell, because the program would inherit a change of an exported one.
 
-# Whether a command of kubectl or helm neither contacts a cluster nor changes a kubeconfig.
-_mockube_is_offline() (
-  while :; do
-    case $1 in
-      --kubeconfig | --context | --kube-context | --namespace | -n) shift && [ $# -gt 0 ] && shift ;;
-      --*=*) shift ;;
-      *) break ;;
-    esac
-  done
-  case "$_mockube_program $* " in
-    *" -- "*) return 1 ;;
-    *" --help " | *" -h " | "$_mockube_program  " | "$_mockube_program help "* | "$_mockube_program completion "*) return 0 ;;
-    "helm template"*" --validate"* | "helm template"*" --dry-run=server "* | "kubectl version"*" --client=false "*) return 1 ;;
-    "kubectl version"*" --client"* | "kubectl config view "* | "kubectl config get-"* | "kubectl config current-context "*) return 0 ;;
-  esac
-  case "$_mockube_program $1" in
-    "kubectl kustomize" | "kubectl options" | "kubectl plugin") ;;
-    "helm create" | "helm dep" | "helm dependency" | "helm env" | "helm lint" | "helm package" | "helm plugin" | "helm pull") ;;
-    "helm push" | "helm registry" | "helm repo" | "helm search" | "helm show" | "helm template" | "helm verify" | "helm version") ;;
-    *) return 1 ;;
-  esac
-)
+# Another user could create the folder of a run that has ended.
+_mockube_try_run() {
+  if [ -z "$_mockube_checks" ] && [ -O "$1/checks" ]; then _mockube_checks=$1/checks; fi
+}
 
-# Prints the kubeconfig of the user that kubectl or helm would use.
-_mockube_check_client() (
-  flag='' previous=''
-  for word; do
-    [ "$previous" != --kubeconfig ] || flag=$word
-    case $word in --) break ;; --kubeconfig=*) flag=${word#*=} ;; esac
-    previous=$word
-  done
-  _mockube_find_own "${flag:-${KUBECONFIG:-$HOME/.kube/config}}" && ! _mockube_is_offline "$@"
-)
-
-# Prints the kubeconfig of the user that Terraform would use. A provider's config_path takes precedence over
-# KUBE_CONFIG_PATH, and is usually ~/.kube/config.
-_mockube_check_terraform() (
-  case $1 in -chdir=*) CDPATH='' cd -- "${1#*=}" 2>/dev/null && shift ;; esac
-  case $1 in plan | apply | destroy | test | import | refresh | console) ;; *) return 1 ;; esac
-  _mockube_find_own "$KUBECONFIG:$KUBE_CONFIG_PATH:$KUBE_CONFIG_PATHS" && return
+# A parent can find this script on its own PATH, and then start it without any of the run's variables.
+_mockube_folder_of_parent() (
   PATH=/usr/bin:/bin:$PATH
-  own=$(_mockube_find_own "$HOME/.kube/config") || return 1
-  inputs=$(printf '%s\n' "$@" && env | grep ^TF_VAR_)
-  if printf %s "$inputs" | grep -qF -e "=~/.kube/config" -e "=$own"; then printf %s "$own" && return; fi
-  # A variable's default does not apply if the command passes another kubeconfig.
-  case $inputs in *"=${KUBECONFIG:-none}"*) unused='^[^:]*:[0-9]+:(.*[^_[:alnum:]])?default *=' ;; *) unused='^$' ;; esac
-  # The two patterns begin a string outside a comment with the home folder, in any spelling that can be recognized.
-  code='^([^#/]|/[^/*])*"'
-  home=$(printf %s "$HOME" | sed 's/[][\.*^$(){}?+|]/\\&/g')
-  place=$(
-    {
-      echo .
-      for word; do case $word in -var-file=*) printf '%s\n' "${word#*=}" ;; esac; done
-      # `terraform init` lists the folders of all child modules here, both local and downloaded.
-      grep -so '"Dir": *"[^"]*"' "${TF_DATA_DIR:-.terraform}/modules/modules.json" | cut -d '"' -f 4
-    } | while IFS= read -r entry; do
-      grep -sHnE "$code(~|$home|[$][{][^}]*([Hh][Oo][Mm][Ee]|~)[^}]*[}])/[.]kube/config\"" -- \
-        "$entry" "$entry"/*.tf "$entry"/*.tofu "$entry"/*.tf.json "$entry"/terraform.tfvars "$entry"/*.auto.tfvars
-    done | grep -vE "$unused" | head -n 1 | cut -d : -f 1,2
-  )
-  [ -n "$place" ] && printf '%s, which %s names' "$own" "${place#./}"
+  tr '\0' '\n' <"/proc/$PPID/environ" | sed -n 's/^MOCKUBE_GUARD_FOLDER=//p'
+) 2>/dev/null
+
+# Whether a file is a shim, a copy of one, or a script that starts one.
+_mockube_leads_to_shim() (
+  PATH=/usr/bin:/bin:$PATH
+  head -c 4096 "$1" | LC_ALL=C grep -qF /.mockube-shims/
 )
 
-# Whether `env` starts a program with the user's home folder, but without the other variables.
-_mockube_empties_environment() (
-  case "$1 $2" in "-i "[!-]*=* | "- "[!-]*=* | "--ignore-environment "[!-]*=*) shift ;; *) return 1 ;; esac
-  for word; do
-    case $word in "HOME=$_mockube_home") return 0 ;; HOME=*) return 1 ;; *=*) ;; *) return 1 ;; esac
-  done
-  return 1
-)
-
-# Prints the PATH without this script, so that a version manager which searches it again does not come back here.
-_mockube_other_folders() (
-  rest=$PATH: others=''
-  while [ -n "$rest" ]; do
+# Prints the program that this script stood for when it was written or, if that is gone, another one from the PATH.
+_mockube_find_real() (
+  file=$_mockube_real rest=$PATH:
+  while [ ! -f "$file" ] || [ ! -x "$file" ] || _mockube_leads_to_shim "$file"; do
+    [ -n "$rest" ] || return 1
     folder=${rest%%:*} rest=${rest#*:}
-    # shellcheck disable=SC3013 # every sh has -ef, which POSIX added in 2024
-    [ "${folder:-.}/$_mockube_program" -ef "$0" ] || others=$others$folder:
+    file=${folder:-.}/$_mockube_program
   done
-  printf %s "${others%:}"
+  printf %s "$file"
 )
 
-if [ "$MOCKUBE_OWN_CLUSTER" = allow ]; then :
-elif [ "$_mockube_program" = env ]; then
-  if _mockube_empties_environment "$@"; then shift && set -- -i "KUBECONFIG=${KUBECONFIG:-$_mockube_kubeconfig}" "$@"; fi
-else
-  # shellcheck disable=SC3013
-  if [ -z "$KUBECONFIG" ] && [ "${HOME:-$_mockube_home}" -ef "$_mockube_home" ]; then export KUBECONFIG="$_mockube_kubeconfig"; fi
-  case $_mockube_program in kubectl | helm) _mockube_check=_mockube_check_client ;; *) _mockube_check=_mockube_check_terraform ;; esac
-  if _mockube_own=$("$_mockube_check" "$@"); then
-    printf '%s\n' "mockube refused to run $_mockube_program with your own kubeconfig, $_mockube_own. To reach mockube's cluster, use the KUBECONFIG that mockube has set. To use your own cluster on purpose, set MOCKUBE_OWN_CLUSTER=allow for this command" >&2
-    exit 1
+_mockube_checks='' _mockube_first='' _mockube_next='' _mockube_others='' _mockube_rest=$PATH:
+[ -z "$MOCKUBE_GUARD_FOLDER" ] || _mockube_try_run "$MOCKUBE_GUARD_FOLDER/mockube-run"
+while [ -n "$_mockube_rest" ]; do
+  _mockube_entry=${_mockube_rest%%:*} _mockube_rest=${_mockube_rest#*:}
+  case $_mockube_entry in /*/mockube-run) _mockube_try_run "$_mockube_entry" ;; esac
+  _mockube_file=${_mockube_entry:-.}/$_mockube_program
+  if [ -f "$_mockube_file" ] && [ -x "$_mockube_file" ]; then
+    _mockube_first=${_mockube_first:-$_mockube_file}
+    [ "$_mockube_file" -ef "$0" ] || _mockube_next=${_mockube_next:-$_mockube_file}
   fi
+  # A version manager that searches the PATH again must not come back here.
+  [ "$_mockube_entry" = "$_mockube_own_folder" ] || _mockube_others=$_mockube_others$_mockube_entry:
+done
+if [ -z "$_mockube_checks" ]; then
+  _mockube_entry=$(_mockube_folder_of_parent)
+  [ -z "$_mockube_entry" ] || _mockube_try_run "$_mockube_entry/mockube-run"
 fi
-PATH=$(_mockube_other_folders)
-exec "$_mockube_program" "$@"
+
+# shellcheck disable=SC1090
+[ -z "$_mockube_checks" ] || . "$_mockube_checks"
+
+PATH=${_mockube_others%:}
+# During a run, the PATH may have gained another version of the program, which this script then hides.
+if [ -z "$_mockube_checks" ] || [ -z "$_mockube_next" ] || ! [ "$_mockube_first" -ef "$0" ]; then
+  _mockube_next=$(_mockube_find_real)
+fi
+if [ -z "$_mockube_next" ]; then
+  printf '%s\n' "mockube: $0 only starts $_mockube_program, which is not installed" >&2
+  exit 127
+fi
+# A program may print the name by which it was started.
+[ "$(command -v "$_mockube_program")" != "$_mockube_next" ] || _mockube_next=$_mockube_program
+exec "$_mockube_next" "$@"

@@ -17,11 +17,15 @@ def guard_children(subprocess):
 
     @functools.wraps(init)
     def guarded_init(self, *args, **kwargs):
-        env = kwargs.get("env")
-        if env is None:
-            env = os.environ
+        given = kwargs.get("env")
+        if given is None:
+            given = os.environ
+        # Names and values can be bytes, as in os.environb.
+        env = {os.fsdecode(name): os.fsdecode(value) for name, value in given.items()}
         # The eleventh positional argument is env.
         if len(args) < 11 and needs_kubeconfig(env):
+            # For SHLVL, see environment.ts.
+            env.setdefault("SHLVL", "1")
             kwargs["env"] = dict(env, KUBECONFIG=os.environ.get("KUBECONFIG") or KUBECONFIG)
         init(self, *args, **kwargs)
 
