@@ -2,7 +2,8 @@
 import path from "node:path";
 import { realProcess } from "../../host/processes/real-process.js";
 
-const PRELOAD_OPTION = /--require "[^"]*[\\/]mockube-guard\.cjs" ?/g;
+/** `node --watch` passes the option on without quotes that it does not need. */
+const PRELOAD_OPTION = /--require (?:"[^"]*[\\/]mockube-guard\.cjs"|[^\s"]*[\\/]mockube-guard\.cjs) ?/g;
 const SUSPENDED = Symbol.for("mockube.guards-suspended");
 
 /** The folder of the shims, which is in the home folder. */

@@ -27,6 +27,7 @@ const WITH_EXAMPLE_VALUES: Readonly<Record<string, readonly [file: string, patte
     "testing/guard/scripts/checks.sh",
     "mockube refused to run … with your own kubeconfig",
   ],
+  "mockube: put back": ["testing/guard/scripts/prompt.sh", "mockube: put back …"],
   "wget: bad address 'example.com'": ["simulation/commands/network/wget.ts", "bad address '…'"],
 };
 

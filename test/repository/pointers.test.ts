@@ -4,7 +4,7 @@ import { HELP_TOPICS } from "../../ui/help/topics.js";
 import { projectFiles, read } from "./files.js";
 
 const NOT_PRODUCT = /^(test|scripts|examples|docs|\.ci)\/|\/(generated|tests?)\/|_test\.go$/;
-const SOURCE = /\.(tsx?|py|go|java|sh|pl)$|^labs\/lessons\//;
+const SOURCE = /\.(tsx?|py|go|java|sh|zsh|fish|pl)$|^labs\/lessons\//;
 const COMMENT_OR_IMPORT = /^\s*(\/\/|\/?\*|import ).*$/gm;
 /** Such as `docs/volumes.md` and `languages/java/README.md`, unless it is part of a URL. */
 const PAGE_PATH = /(?<![\w./:-])[\w./-]*(docs\/[\w/-]+|\/README)\.md/g;

@@ -1,7 +1,7 @@
 /** A worker thread takes its preloads from its own variables, which need not be those of the process. */
 import path from "node:path";
 import type { WorkerOptions } from "node:worker_threads";
-import { areGuardsSuspended } from "../../client/kubeconfig/guards.js";
+import { areGuardsSuspended, withoutPreloadOption } from "../../client/kubeconfig/guards.js";
 import type { GuardFolder } from "./environment.js";
 import { areGuardsOff } from "./own-clusters.js";
 import { NODE_PRELOAD_OPTION } from "./preloads.js";
@@ -10,9 +10,10 @@ import { NODE_PRELOAD_OPTION } from "./preloads.js";
 function listMissingVariables(env: NodeJS.ProcessEnv, folder: GuardFolder): NodeJS.ProcessEnv {
   if (areGuardsOff(env) || areGuardsOff(process.env) || areGuardsSuspended()) return {};
   const options = String(env.NODE_OPTIONS ?? "");
+  const hasPreload = withoutPreloadOption(options) !== options;
   const hasUsersHome = env.HOME === undefined || path.resolve(String(env.HOME)) === folder.own.home;
   return {
-    ...(!options.includes(NODE_PRELOAD_OPTION) && { NODE_OPTIONS: `${NODE_PRELOAD_OPTION} ${options}`.trim() }),
+    ...(!hasPreload && { NODE_OPTIONS: `${NODE_PRELOAD_OPTION} ${options}`.trim() }),
     ...(!env.MOCKUBE_GUARD_FOLDER && { MOCKUBE_GUARD_FOLDER: folder.path }),
     ...(!env.KUBECONFIG && hasUsersHome && { KUBECONFIG: process.env.KUBECONFIG || folder.kubeconfig }),
   };

@@ -31,12 +31,14 @@ export const quoteForFish = (word: string): string => `'${word.replace(/['\\]/g,
 /** Returns calls of the scripts' functions, which have the same names in every shell. */
 function listCalls({ env, bin, staysOnCluster }: KeptState, quote: (word: string) => string): string {
   const guards = readGuardFolder(env.MOCKUBE_GUARD_FOLDER);
-  const folders = [guards && pathsIn(guards.path).run, bin].filter((folder) => folder !== undefined);
+  const shims = guards?.shims ?? [];
+  const run = guards && shims.length > 0 ? pathsIn(guards.path).run : undefined;
+  const folders = [run, bin].filter((folder) => folder !== undefined);
   const variables = staysOnCluster ? KEPT_VARIABLES : [];
   return [
     ...variables.map((name) => `_mockube_keep_variable ${name} ${quote(env[name] ?? "")}`),
     ...folders.map((folder) => `_mockube_keep_folder ${quote(folder)}`),
-    ...(guards?.shims ?? []).map((shim) => `_mockube_keep_shim ${quote(shim)}`),
+    ...shims.map((shim) => `_mockube_keep_shim ${quote(shim)}`),
     ...(staysOnCluster && bin ? ["_mockube_keep_kubectl"] : []),
   ].join("\n");
 }

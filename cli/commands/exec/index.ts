@@ -93,8 +93,7 @@ function requireTerminal(command: Command): void {
 async function guardInteractiveShell(argv: readonly string[], env: NodeJS.ProcessEnv, folder: string) {
   const [shell, ...options] = argv;
   const isInteractive = options.length === 0 ? isatty(0) : options.join(" ") === "-i";
-  if (areGuardsOff(env) || process.platform === "win32" || !isInteractive || !/(^|\/)(bash|zsh|fish)$/.test(shell))
-    return { argv, env };
+  if (areGuardsOff(env) || !isInteractive || !/(^|\/)(bash|zsh|fish)$/.test(shell)) return { argv, env };
   const { prepareShell } = await import("../../../labs/commands/shell.js");
   const start = await prepareShell(shell, env, undefined, folder, { staysOnCluster: true });
   return { argv: [...start.argv, ...options], env: start.env };

@@ -303,13 +303,16 @@ for env in ({"HOME": os.environ["HOME"]}, {"HOME": "/other"}):
 });
 
 describe("the guards' variables", () =>
-  it("can be taken off again", () => {
-    const { guard, plain } = guardedUser({}, (home) => ({
-      BASH_ENV: path.join(home, "job"),
-      PYTHONPATH: "lib",
-      SHLVL: "1",
-      NODE_OPTIONS: "--no-warnings",
-    }));
-    const guarded = { ...guard(), NODE_OPTIONS: '--require "/a b/mockube-guard.cjs" --no-warnings' };
-    expect(withoutGuardVariables(guarded)).toEqual({ ...plain, MOCKUBE_OWN_KUBECONFIGS: expect.any(String) });
-  }));
+  it.each(['"/a b/mockube-guard.cjs"', "/a/mockube-guard.cjs"])(
+    "can be taken off again, with the preload %s",
+    (file) => {
+      const { guard, plain } = guardedUser({}, (home) => ({
+        BASH_ENV: path.join(home, "job"),
+        PYTHONPATH: "lib",
+        SHLVL: "1",
+        NODE_OPTIONS: "--no-warnings",
+      }));
+      const guarded = { ...guard(), NODE_OPTIONS: `--require ${file} --no-warnings` };
+      expect(withoutGuardVariables(guarded)).toEqual({ ...plain, MOCKUBE_OWN_KUBECONFIGS: expect.any(String) });
+    },
+  ));

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2178,SC2128 # prompt-hook.ts puts the settings and prompt.sh before this text
 
-# The redirections keep the hook out of the output of `set -x`.
-_mockube_call='{ _mockube_before_prompt; } >&2 2>/dev/null'
+# The redirections keep the hook out of the output of `set -x`. bash-preexec recognizes a hook that is a line of its own.
+_mockube_call=$'{\n_mockube_before_prompt\n} >&2 2>/dev/null'
 
 # A shell below this one is not kept on the cluster, so it must not inherit the mark.
 _mockube_hide_prompt() {
@@ -28,8 +28,8 @@ _mockube_install() {
 _mockube_before_prompt() {
   _mockube_install
   _mockube_update_prompt
-  # bash-preexec takes the first command after this function of its own for one that the user has typed.
-  if typeset -f __bp_interactive_mode >/dev/null; then __bp_interactive_mode; fi
+  # bash-preexec expects its own hook to be the last, and would otherwise miss the user's next command.
+  [ -z "${__bp_preexec_interactive_mode+set}" ] || __bp_preexec_interactive_mode=on
 }
 
 _mockube_start() {
