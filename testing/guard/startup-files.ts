@@ -38,10 +38,10 @@ const FISH_ESCAPE = /\\(x[\da-f]{2}|u[\da-f]{4})/g;
 const VARIABLE = /\$(\w+)|\$\{(\w+)(?::?[-=]((?:\$\{\w+\}|[^{}])*))?\}/g;
 const HOME_PREFIX = /(?<=^|:)~(?=\/)/g;
 
-type Variables = Map<string, string | undefined>;
+type StartupVariables = Map<string, string | undefined>;
 
 /** An unknown variable stays, so that the path leads nowhere. */
-function expand(word: string, variables: Variables): string {
+function expand(word: string, variables: StartupVariables): string {
   const unquoted = word.replace(/"([^"]*)"|'([^']*)'/g, "$1$2").replace(HOME_PREFIX, "$$HOME");
   return unquoted.replace(VARIABLE, (text, plain?: string, braced?: string, fallback?: string) => {
     const value = variables.get(plain ?? braced ?? "");
@@ -69,7 +69,7 @@ function listUniversalValues(file: string): string[] {
 }
 
 export function listKubeconfigsOfShells(home: string, env: NodeJS.ProcessEnv): string[] {
-  const variables: Variables = new Map(Object.entries({ ...env, HOME: home }));
+  const variables: StartupVariables = new Map(Object.entries({ ...env, HOME: home }));
   // These may name a test's cluster.
   for (const name of PATH_VARIABLES) variables.delete(name);
   const visited = new Set<string>();
