@@ -30,6 +30,7 @@ import {
   guardMethods,
   type Stoppable,
 } from "./lifecycle/stopped.js";
+import { createInspectCall, type Inspect } from "./methods/check.js";
 import { type App, createRequestHandler } from "./methods/clients/app.js";
 import { type ClusterClient, createPublicClient, type PublicInformers } from "./methods/clients/public-client.js";
 import { type ClusterMethods, createClusterMethods } from "./methods/index.js";
@@ -333,6 +334,9 @@ const createRequestsHandle = (plane: PlaneWith<"api" | "lifecycle">): RecordedRe
  */
 export const clusterDialers = new WeakMap<Cluster, DialCluster>();
 
+/** Lets `mockube check PATH` call the diagnosis of each cluster, and get findings as data instead of text. */
+export const clusterInspectors = new WeakMap<Cluster, Inspect>();
+
 /** Creates the public `Cluster` for a control plane whose API server listens on `port`. */
 export function createClusterHandle(
   plane: ControlPlane,
@@ -418,6 +422,7 @@ export function createClusterHandle(
     }),
   };
   clusterDialers.set(cluster, hostAccess.dial);
+  clusterInspectors.set(cluster, createInspectCall(plane));
   registerNodeNetwork(cluster, plane);
   return cluster;
 }

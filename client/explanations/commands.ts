@@ -46,7 +46,7 @@ export function clusterCommandLine(...words: ClusterCommandWords): Phrase {
   return say`${commandLine(...words.slice(0, flagAt))}${CLUSTER_FLAG}${rest && ` ${rest}`}`;
 }
 
-const inBackticks = (line: Phrase): Phrase => say`${"`"}${line}${"`"}`;
+const inBackticks = (line: Phrase): Phrase => ({ ...say`${"`"}${line}${"`"}`, command: "cluster" });
 
 /** Like `clusterCommandLine`, in backticks. */
 export const command = (...words: ClusterCommandWords): Phrase => inBackticks(clusterCommandLine(...words));

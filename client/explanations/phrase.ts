@@ -14,6 +14,8 @@ export interface Phrase {
   readonly spellings?: Readonly<Record<Exclude<Caller, "cli">, string>>;
   /** Set if the phrase is the place in a command for the flag that selects its cluster. */
   readonly selectsCluster?: true;
+  /** Set if the phrase is a command in backticks. `help` only prints a text, so it works without its cluster. */
+  readonly command?: "cluster" | "help";
   /** Set if the phrase is a step that can cost data. The gate in `diagnosis/storage` decides whether it is shown. */
   readonly effect?: FixEffect;
   /** Set if the phrase's two values are parts of a fix, which a report prints apart. */

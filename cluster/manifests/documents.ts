@@ -86,30 +86,49 @@ const describeTrailingText = (source: string, line: number): string =>
 const describeSecondDocument = (source: string, { line }: SourceDocument): string =>
   `${source}, line ${line}: a second document begins here, but this file may contain only one`;
 
-const findSyntaxError = (text: string): Promise<string | undefined> =>
+export const findSyntaxError = (text: string): Promise<string | undefined> =>
   yamlToJson(text).then(
     () => undefined,
     (error: Error) => error.message,
   );
 
-/**
- * Parses one document. Throws for invalid YAML, duplicate keys, and trailing text that a YAML parser would ignore. The
- * error names `source` and the line.
- */
-export async function parseDocument(document: SourceDocument, source: string): Promise<unknown> {
+/** A document with duplicate keys or trailing text still has a value, which is the one that kubectl would use. */
+export interface ParsedDocument {
+  readonly value?: unknown;
+  readonly problem?: { readonly type: "syntax" | "duplicate-keys" | "trailing-text"; readonly error: Error };
+}
+
+/** Parses one document. An error names `source` and the line. */
+export async function inspectDocument(document: SourceDocument, source: string): Promise<ParsedDocument> {
+  // The parser's errors name no line 1. Padding up to the real line would take quadratic time in a file of errors.
+  const padding = Math.min(1, document.line - 1);
+  const offset = document.line - 1 - padding;
+  const inFile = (message: string): string => message.replace(/\bline (\d+)\b/, (_, n) => `line ${Number(n) + offset}`);
+  const text = "\n".repeat(padding) + document.text;
+
   const parsed = await yamlToJson(document.text).catch(() => undefined);
-  if (!parsed || parsed.duplicateKeyErrors.length > 0) {
-    // Parse again with padding, so that the error messages have the file's line numbers.
-    const text = padToSourceLine(document);
-    const { duplicateKeyErrors } = await yamlToJson(text).catch(async ({ message }: Error) => {
-      const mistake = await describePastingMistake(text, message, findSyntaxError);
-      throw new Error(`${source}: ${message}${mistake ? `; ${mistake}` : ""}`);
-    });
-    throw new MultilineError(duplicateKeyErrors.map((duplicate) => `${source}: yaml: ${duplicate}`));
+  if (!parsed) {
+    const message = (await findSyntaxError(text)) ?? "invalid YAML";
+    const mistake = await describePastingMistake(text, message, findSyntaxError);
+    const error = new Error(`${source}: ${inFile(message)}${mistake ? `; ${inFile(mistake)}` : ""}`);
+    return { problem: { type: "syntax", error } };
   }
-  if (parsed.trailingLine !== undefined)
-    throw new Error(describeTrailingText(source, document.line + parsed.trailingLine));
-  return toPlainJson(parsed.value as ExactJson);
+  const value = toPlainJson(parsed.value as ExactJson);
+  if (parsed.duplicateKeyErrors.length > 0) {
+    const { duplicateKeyErrors } = await yamlToJson(text);
+    const error = new MultilineError(duplicateKeyErrors.map((duplicate) => `${source}: yaml: ${inFile(duplicate)}`));
+    return { value, problem: { type: "duplicate-keys", error } };
+  }
+  if (parsed.trailingLine === undefined) return { value };
+  const error = new Error(describeTrailingText(source, document.line + parsed.trailingLine));
+  return { value, problem: { type: "trailing-text", error } };
+}
+
+/** Like `inspectDocument`, but throws for any problem. */
+export async function parseDocument(document: SourceDocument, source: string): Promise<unknown> {
+  const { value, problem } = await inspectDocument(document, source);
+  if (problem) throw problem.error;
+  return value;
 }
 
 /** Parses a file with a single YAML or JSON document. Returns null if the file is empty. */

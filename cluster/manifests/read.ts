@@ -1,12 +1,12 @@
 import { readdir, realpath, stat } from "node:fs/promises";
 import path from "node:path";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { MultilineError, textOfFile } from "../../api/kinds/text.js";
-import { isRecord } from "../../api/machinery/exact.js";
+import { textOfFile } from "../../api/kinds/text.js";
 import { commandLine } from "../../client/explanations/commands.js";
 import { parseDocument, type SourceDocument, splitDocuments } from "./documents.js";
 import { RECORDED_PODS_FILE, readExportRecord } from "./export-folder.js";
 import { objectIdentity } from "./order.js";
+import { findObjects, scanManifests, templateError } from "./scan.js";
 import { findTemplateLine, isTemplate } from "./templates.js";
 import { readTextFile } from "./text-file.js";
 
@@ -51,15 +51,20 @@ export async function readManifestsAtPath(inputPath: string): Promise<ManifestOb
   return found.flat();
 }
 
+function requireObjects(value: unknown, source: string): ApiObject[] {
+  return findObjects(value).map((found) => {
+    if ("flaw" in found) throw new Error(`${source}: ${found.flaw}`);
+    return found.object;
+  });
+}
+
 /** Reads an export's recorded pods, by the `objectIdentity` of their workload. The user may have deleted the file. */
 async function readRecordedPods(folder: string): Promise<ReadonlyMap<string, ApiObject[]> | undefined> {
   const file = path.join(folder, RECORDED_PODS_FILE);
   try {
     const [document] = splitDocuments((await readTextFile(file)).replace(/\r\n?/g, "\n"));
     const entries = Object.entries((await parseDocument(document, RECORDED_PODS_FILE)) ?? {});
-    return new Map(
-      entries.map(([workload, objects]) => [workload, extractObjects(objects, workload).map(({ object }) => object)]),
-    );
+    return new Map(entries.map(([workload, objects]) => [workload, requireObjects(objects, workload)]));
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return undefined;
@@ -115,47 +120,8 @@ export async function parseManifests(content: string | Uint8Array, source: strin
   const decoded = typeof content === "string" ? content.replace(/^\ufeff/, "") : textOfFile(content, source);
   const text = decoded.replace(/\r\n?/g, "\n");
 
-  const documents = splitDocuments(text);
-  const found: ManifestObject[] = [];
-  for (const document of documents) {
-    const location = documents.length > 1 ? `${source}, line ${document.line}` : source;
-    const value = await parseManifest(document, source);
-    if (value === null) continue;
-    for (const { object, fieldPath } of extractObjects(value, location))
-      found.push({ object, source: location, origin: { file: source, document, fieldPath } });
-  }
-
-  if (found.some(({ object }) => isTemplate(object)))
-    throw new Error(`${source}, line ${findTemplateLine(text)}: ${TEMPLATE_MESSAGE}`);
-  return found;
-}
-
-const TEMPLATE_MESSAGE = "this is a template: it contains {{ … }}. Render it first, for example with `helm template`";
-
-const parseManifest = (document: SourceDocument, source: string): Promise<unknown> =>
-  parseDocument(document, source).catch((error: Error) => {
-    // A MultilineError is about duplicate keys, and is passed on unchanged.
-    if (error instanceof MultilineError) throw error;
-    // If a document with `{{` fails to parse, report it as an unrendered template.
-    const templateLineNumber = findTemplateLine(document.text);
-    if (templateLineNumber === undefined) throw error;
-    throw new Error(`${source}, line ${document.line + templateLineNumber - 1}: ${TEMPLATE_MESSAGE}`);
-  });
-
-function extractObjects(value: unknown, source: string, fieldPath = ""): { object: ApiObject; fieldPath: string }[] {
-  if (Array.isArray(value)) return value.flatMap((item, i) => extractObjects(item, source, `${fieldPath}[${i}]`));
-  if (!isRecord(value)) throw new Error(`${source}: not a Kubernetes object`);
-  const { apiVersion, kind, items, metadata } = value;
-  const missing = ["apiVersion", "kind"].filter((field) => typeof value[field] !== "string" || value[field] === "");
-  if (missing.length > 0) throw new Error(`${source}: not a Kubernetes object: it has no ${missing.join(" and no ")}`);
-
-  if (Array.isArray(items) && String(kind).endsWith("List")) {
-    // The items of a list such as ConfigMapList may lack apiVersion and kind.
-    const typeMeta = kind === "List" ? {} : { apiVersion, kind: String(kind).slice(0, -"List".length) };
-    return items.flatMap((item, i) =>
-      extractObjects(isRecord(item) ? { ...typeMeta, ...item } : item, source, `${fieldPath}.items[${i}]`),
-    );
-  }
-  if (!isRecord(metadata)) throw new Error(`${source}: ${String(kind)} has no metadata`);
-  return [{ object: value as ApiObject, fieldPath }];
+  const { objects, problems } = await scanManifests(text, source);
+  if (problems.length > 0) throw problems[0].error;
+  if (objects.some(({ object }) => isTemplate(object))) throw templateError(source, findTemplateLine(text) ?? 1);
+  return objects;
 }

@@ -1,4 +1,5 @@
 import type { Unstructured } from "../../api/kinds/object.js";
+import { findSyntaxError } from "./documents.js";
 import { isBuiltIn } from "./groups.js";
 
 /**
@@ -14,6 +15,17 @@ export function findTemplateLine(text: string): number | undefined {
   const helmIndex = lines.findIndex((line) => HELM.test(line));
   const index = helmIndex >= 0 ? helmIndex : lines.findIndex((line) => line.includes("{{"));
   return index < 0 ? undefined : index + 1;
+}
+
+/** An expression of a Go or Jinja template. */
+const EXPRESSION = /\{[{%].*?(?:[}%]\}|$)/gs;
+
+/** Whether template expressions are why a document is no valid YAML. In a quoted alert, for example, they do no harm. */
+export async function isBrokenByTemplate(text: string): Promise<boolean> {
+  if (!text.includes("{{")) return false;
+  if (HELM.test(text)) return true;
+  const plain = text.replace(EXPRESSION, (expression) => expression.replace(/[^\n]/g, ""));
+  return (await findSyntaxError(plain)) !== (await findSyntaxError(text));
 }
 
 /**

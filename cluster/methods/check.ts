@@ -6,6 +6,7 @@ import { OUTSIDE_CLIENT_WAIT_MS, REACTION_POLL_MS } from "../../client/component
 import { type CheckReport, checkCluster } from "../../diagnosis/check/index.js";
 import { formatReport } from "../../diagnosis/check/report.js";
 import { canWaitingHelp, isSettled } from "../../diagnosis/check/settle.js";
+import type { CheckContext } from "../../diagnosis/context.js";
 import { withNameCache } from "../../diagnosis/objects/similar-names.js";
 import { NAMESPACE_RULES, TIMEOUT_RULE } from "../arguments/common-options.js";
 import { type OptionRule, validateCallOptions } from "../arguments/rules.js";
@@ -84,6 +85,16 @@ export interface CheckOptions {
 export type Check = (
   options?: CheckOptions,
 ) => Promise<CheckReport & { readonly passed: boolean; readonly text: string }>;
+
+/** Waits as `cluster.check` does, and then returns what the diagnosis reads. */
+export type Inspect = (options: CheckOptions) => Promise<CheckContext>;
+
+export const createInspectCall =
+  (plane: PlaneWith<"time" | "evidence" | "lifecycle">): Inspect =>
+  async (options) => {
+    await awaitRollouts(plane, options, undefined);
+    return plane.evidence.checkContext;
+  };
 
 const OPTIONS: Readonly<Record<keyof CheckOptions, OptionRule>> = {
   ...NAMESPACE_RULES,

@@ -12,6 +12,7 @@ import { listUnsilencedWarnings, withErasureWarnings } from "../erasures/warning
 import { completeFinding } from "../evidence/log-excerpt.js";
 import type { Finding, RawFinding } from "../findings/finding.js";
 import { namesOf } from "../findings/finding.js";
+import type { PhraseTranslator } from "../findings/sentence.js";
 import { withNameCache } from "../objects/similar-names.js";
 import { type CheckSubject, WORKLOADS } from "../objects/workloads.js";
 import { isSilenced, listCustomSubjects, listSubjects, runCheckRules } from "../rules/index.js";
@@ -56,10 +57,22 @@ function checkQuietTime(context: CheckContext, subjects: readonly CheckSubject[]
   return [{ severity: "note", code: "Assumed", object: latest.ref, message }];
 }
 
-export async function checkCluster(context: CheckContext, namespace?: string, minUptimeMs = 0): Promise<CheckReport> {
+interface CollectedFindings {
+  readonly workloads: number;
+  readonly findings: readonly RawFinding[];
+  /** The context for `completeFinding`, which knows the files that are about to be erased. */
+  readonly context: CheckContext;
+}
+
+/** Returns the findings as data. `translate` is only for rules that quote another finding. */
+export async function collectFindings(
+  context: CheckContext,
+  translate: PhraseTranslator,
+  namespace?: string,
+  minUptimeMs = 0,
+): Promise<CollectedFindings> {
   const { informers } = context;
   const checkContext = withNameCache(context);
-  const translate = translatorFor(context);
   const rawFindings = [...checkUnusedMappings(context), ...checkUnmatchedRealImages(context)];
   const subjects = [...listSubjects(informers, namespace), ...listCustomSubjects(context, namespace)];
   for (const [i, subject] of subjects.entries()) {
@@ -80,17 +93,28 @@ export async function checkCluster(context: CheckContext, namespace?: string, mi
   if (minUptimeMs > 0 && rawFindings.every(({ severity }) => severity !== "error"))
     rawFindings.push(...checkQuietTime(context, subjects, minUptimeMs));
 
+  return {
+    workloads: subjects.filter(({ ref }) => WORKLOADS.has(ref.kind)).length,
+    findings: nameFaults(faults, withoutRivalFixes(rawFindings)).filter(
+      (raw) => raw.code !== "InjectedFault" || !isSilenced(context, raw),
+    ),
+    context: warned,
+  };
+}
+
+export async function checkCluster(context: CheckContext, namespace?: string, minUptimeMs = 0): Promise<CheckReport> {
+  const translate = translatorFor(context);
+  const collected = await collectFindings(context, translate, namespace, minUptimeMs);
   // Remove duplicates. For example, workloads that share a Secret can each report the same problem with it.
   const unique = new Map<string, Finding>();
-  for (const raw of nameFaults(faults, withoutRivalFixes(rawFindings))) {
-    if (raw.code === "InjectedFault" && isSilenced(context, raw)) continue;
-    const finding = completeFinding(warned, raw, translate);
+  for (const raw of collected.findings) {
+    const finding = completeFinding(collected.context, raw, translate);
     unique.set(JSON.stringify(finding), finding);
   }
   return {
     apiVersion: "mockube.dev/v1",
     kind: "CheckReport",
-    workloads: subjects.filter(({ ref }) => WORKLOADS.has(ref.kind)).length,
+    workloads: collected.workloads,
     findings: [...unique.values()].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity)),
   };
 }

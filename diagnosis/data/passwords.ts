@@ -167,6 +167,7 @@ function report(context: CheckContext, changes: readonly ChangedCredential[]): R
       // A report prints one changed Secret once, however many workloads read it.
       causeId: causeIdOf(["stored", workload.ref.namespace ?? "", secret, keys]),
       object: workload.ref,
+      subject: { kind: "Secret", namespace: workload.ref.namespace, name: secret },
       concerns,
       message: say`Secret ${secret} (keys: ${keys}) no longer has the value with which the data on claim ${formatList(claims)} was initialized`,
       facts: [

@@ -93,6 +93,10 @@ export interface FindingContent
   readonly isAboutSettings?: boolean;
   /** Other objects that the map marks, such as the claim of a workload. */
   readonly concerns?: readonly NamedObject[];
+  /** The Secret whose value has changed, or the object that is missing. */
+  readonly subject?: NamedObject | undefined;
+  /** The fields of a refused update, as its message lists them. */
+  readonly refusedFields?: readonly string[];
   /** The container whose log is included in the report. */
   readonly failedContainer?: FailedContainer;
 }

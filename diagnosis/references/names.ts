@@ -155,7 +155,10 @@ export function resolveName(
 ): Dangling | undefined {
   const target = { ...reference, namespace: reference.namespace ?? subject.ref.namespace };
   const object = findObject(context, target);
-  if (!object) return explainMissing(context, subject, target);
+  if (!object) {
+    const { kind, namespace, name } = target;
+    return { ...explainMissing(context, subject, target), missing: { kind, namespace, name } };
+  }
   const shown = { ...reference, name: nameFrom(subject.ref.namespace, object.metadata) };
   const missingPart = reference.port
     ? findMissingPort(shown, object as Service)

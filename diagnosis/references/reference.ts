@@ -65,6 +65,8 @@ export interface Dangling {
   readonly miss?: "near" | "similar" | undefined;
   /** The only object, or the most similar key, that a near miss may have been meant to name. */
   readonly meant?: Pick<NamedObject, "kind" | "name"> | undefined;
+  /** Set if the object itself does not exist. */
+  readonly missing?: NamedObject;
   /** Set if something else is meant to create the object. */
   readonly hasCreator?: true;
   /** Set if the object is built in, or if its creator comes too late. */

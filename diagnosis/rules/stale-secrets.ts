@@ -43,6 +43,7 @@ export const checkStaleSecrets: CheckRule = (context, subject) => {
     return {
       severity: "warning",
       code: "StaleSecret",
+      subject: { kind: "Secret", namespace: subject.ref.namespace, name: secret },
       // A report prints one changed Secret once, however many workloads read it.
       causeId: causeIdOf(["environment", subject.ref.namespace ?? "", secret, keys]),
       message: say`Secret ${secret} has changed (keys: ${keys}), but pod ${uses[0].pod} still has the old value in its environment`,

@@ -15,9 +15,11 @@ export type Recipe =
   | "move-volume"
   | "change-class";
 
+const helpCommand = (recipe: Recipe): Phrase => ({ ...command("mockube", "help", recipe), command: "help" });
+
 /** The finding gets the volume and the pods of each of the `claims` as facts. */
 export const followRecipe = (purpose: Phrase, recipe: Recipe, claims: readonly NamedObject[]): Fix =>
-  withEffect({ recipeFor: claims }, advise`${purpose}, follow the recipe: ${command("mockube", "help", recipe)}`);
+  withEffect({ recipeFor: claims }, advise`${purpose}, follow the recipe: ${helpCommand(recipe)}`);
 
 export const protectVolumes = (claims: readonly NamedObject[]): Fix =>
   followRecipe(say`to set the reclaim policy Retain first`, "protect-volumes", claims);

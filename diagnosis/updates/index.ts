@@ -108,6 +108,7 @@ function report(
     severity: !isBuiltIn && isRepeating(context, entry, MIN_ATTEMPTS) ? "warning" : "note",
     code: "RefusedUpdate",
     object: subject.ref,
+    refusedFields: named,
     message: say`the API server refused an update of ${formatList(named)} from ${update.manager || update.user} (${incidental(describeRepetitions(context, entry))})`,
     facts: [...describeChanges(context, subject.ref, shown), ...elsewhere, ...facts],
     fix,

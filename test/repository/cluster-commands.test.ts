@@ -47,7 +47,6 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "It acts on files, or on the temporary cluster of a path's check": {
     "testing/check/chart.ts": '"helm", "helm", helm dependency',
-    "testing/check/findings.ts": "mockube help",
     "testing/check/install.ts": '"helm", "kubectl"',
     "testing/check/kustomization.ts": '"kubectl", mockube check',
     "testing/check/rehearsal.ts": "helm test",
@@ -74,7 +73,8 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "cli/commands/up/command.ts": "mockube down",
     "cli/commands/why.ts": "mockube check",
     "cluster/arguments/target-arguments.ts": "mockube why, mockube why",
-    "cluster/manifests/read.ts": "kubectl kustomize, helm template, helm template",
+    "cluster/manifests/read.ts": "kubectl kustomize, helm template",
+    "cluster/manifests/scan.ts": "helm template",
     "cluster/options/flags/definitions.ts": "mockube export, mockube export, mockube clock",
     "cluster/options/flags/value-types.ts": "mockube run",
   },

@@ -9,9 +9,8 @@ import type { Release } from "../../api/kinds/releases/types.js";
 import { decodeText } from "../../api/kinds/text.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { commandLine } from "../../client/explanations/commands.js";
-import { splitDocuments } from "../../cluster/manifests/documents.js";
 import { readableEntries } from "../../host/files/readable-entries.js";
-import { objectsIn, parseYaml } from "./manifests.js";
+import { parseYaml, readRendered } from "./manifests.js";
 import { runProgram } from "./programs.js";
 import { type RevisionTree, shown } from "./trees.js";
 import {
@@ -170,8 +169,7 @@ export async function renderChart(
   const [, ...parts] = result.output.toString().split(/^# Source: [^/\n]+\/(.*?)\r?$/m);
   for (let i = 0; i < parts.length; i += 2) {
     const file = shown(path.join(source, parts[i]));
-    for (const { text } of splitDocuments(parts[i + 1]))
-      for (const object of objectsIn(await parseYaml(text).catch(() => undefined))) objects.push({ object, file });
+    for (const object of await readRendered(parts[i + 1])) objects.push({ object, file });
   }
   return { objects, chart: { folder, release, flags } };
 }

@@ -118,7 +118,7 @@ async function applyManifests(
   const refusals: FileFinding[] = [];
   const applyDirectly = async (item: DefinedObject): Promise<unknown> =>
     cluster
-      .apply(item.object, { namespace })
+      .apply(item.written ?? item.object, { namespace })
       .catch(({ message }: Error) =>
         refusals.push(createFinding("InvalidManifest", nameOf(item, revision), message, item)),
       );
@@ -131,10 +131,8 @@ async function applyManifests(
   if (named.length > 0) {
     const folder = await mkdtemp(path.join(scratch, "apply-"));
     for (const [i, item] of named.entries()) {
-      const object = {
-        ...item.object,
-        metadata: { ...item.object.metadata, namespace: nameOf(item, revision).namespace },
-      };
+      const written = item.written ?? item.object;
+      const object = { ...written, metadata: { ...written.metadata, namespace: nameOf(item, revision).namespace } };
       await writeFile(path.join(folder, `object-${String(i).padStart(6, "0")}.json`), stringifyLossless(object));
     }
     const { isSuccess, error } = await runProgram(scratch, ["kubectl", "apply", "--filename", folder], {

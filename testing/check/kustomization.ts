@@ -6,7 +6,7 @@ import { decodeText } from "../../api/kinds/text.js";
 import { isRecord } from "../../api/machinery/exact.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { splitDocuments } from "../../cluster/manifests/documents.js";
-import { objectsIn, parseYaml } from "./manifests.js";
+import { parseYaml, readRendered } from "./manifests.js";
 import { runProgram } from "./programs.js";
 import { isBelow, type RevisionTree, shown } from "./trees.js";
 import { type DefinedObject, NoVerdictError, RenderError, type RenderNotes } from "./types.js";
@@ -137,13 +137,11 @@ export async function renderKustomization(
   }
 
   const objects: DefinedObject[] = [];
-  for (const { text } of splitDocuments(output.toString())) {
-    for (const object of objectsIn(await parseYaml(text))) {
-      const { [ORIGIN]: origin = "", ...annotations } = object.metadata.annotations ?? {};
-      const [, name] = /^(?:path|configuredIn): (.*)/m.exec(origin) ?? [];
-      const file = shown(name ? path.resolve(root, name) : (own?.file ?? root));
-      objects.push({ object: { ...object, metadata: { ...object.metadata, annotations } }, file });
-    }
+  for (const object of await readRendered(output.toString())) {
+    const { [ORIGIN]: origin = "", ...annotations } = object.metadata.annotations ?? {};
+    const [, name] = /^(?:path|configuredIn): (.*)/m.exec(origin) ?? [];
+    const file = shown(name ? path.resolve(root, name) : (own?.file ?? root));
+    objects.push({ object: { ...object, metadata: { ...object.metadata, annotations } }, file });
   }
   return objects;
 }

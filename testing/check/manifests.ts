@@ -1,19 +1,19 @@
 /** Finds the objects in YAML and JSON files, and replaces what only the user's pipeline could fill in. */
 import path from "node:path";
-import { textOfFile } from "../../api/kinds/text.js";
+import { KINDS } from "../../api/kinds/registry.js";
+import { decodeText, textOfFile } from "../../api/kinds/text.js";
 import { isRecord } from "../../api/machinery/exact.js";
 import { type ExactJson, toPlainJson } from "../../api/machinery/json.js";
-import { splitDocuments } from "../../cluster/manifests/documents.js";
 import { objectIdentity } from "../../cluster/manifests/order.js";
-import { findTemplateLine } from "../../cluster/manifests/templates.js";
+import { type ScanProblem, scanManifests } from "../../cluster/manifests/scan.js";
 import { yamlToJson } from "../../server/codec/yaml.js";
 import { invalidManifest } from "./findings.js";
 import { shown } from "./trees.js";
-import type { DefinedObject, RenderNotes } from "./types.js";
+import { type DefinedObject, RenderError, type RenderNotes } from "./types.js";
 
 export const STAND_IN_VALUE = "stand-in";
 
-/** Like kubectl and Helm, this lets the last of two equal keys win. */
+/** Parses the settings of a chart or a kustomization. Like their tools, this lets the last of two equal keys win. */
 export const parseYaml = async (text: string): Promise<unknown> =>
   toPlainJson((await yamlToJson(text)).value as ExactJson);
 
@@ -26,49 +26,82 @@ function withoutNulls(value: unknown): unknown {
   );
 }
 
-export function objectsIn(document: unknown): DefinedObject["object"][] {
-  if (!isRecord(document) || typeof document.apiVersion !== "string" || typeof document.kind !== "string") return [];
-  if (Array.isArray(document.items) && document.kind.endsWith("List")) return document.items.flatMap(objectsIn);
-  return isRecord(document.metadata) ? [withoutNulls(document) as DefinedObject["object"]] : [];
+/** Keeps the object as it is written for the API server, and gives everything else one without nulls. */
+export const normalize = (item: DefinedObject): DefinedObject => ({
+  ...item,
+  object: withoutNulls(item.object) as DefinedObject["object"],
+  written: item.object,
+});
+
+/** Reads the output of Helm or kustomize, which themselves refuse what is no object. */
+export async function readRendered(text: string): Promise<DefinedObject["object"][]> {
+  const { objects } = await scanManifests(text, "");
+  return objects.map(({ object }) => object as DefinedObject["object"]);
 }
 
 /** Tools such as Skaffold and kustomize give their own settings a kind. */
 const SETTINGS_GROUP = /^(skaffold|kustomize\.config\.k8s\.io|kind\.x-k8s\.io|k3d\.io|eksctl\.io|backstage\.io)\//;
 const MANIFEST_KEYS = ["apiVersion", "kind", "metadata"];
+const BUILT_IN_KINDS = new Set<unknown>(KINDS.map(({ kind }) => kind));
 const EXAMPLE_FILE = /(^|[._-])(example|sample|template|dist)[._-]/i;
 
 const looksLikeManifest = (text: string): boolean =>
-  MANIFEST_KEYS.filter((key) => new RegExp(`(^|^\\s*"|[{,]\\s*"?)${key}"?\\s*:`, "m").test(text)).length > 1;
+  MANIFEST_KEYS.filter((key) => new RegExp(`(^|^[ \\t]*"|[{,]\\s*"?)${key}"?\\s*:`, "m").test(text)).length > 1;
+
+const isSettings = (value: unknown): boolean => isRecord(value) && SETTINGS_GROUP.test(String(value.apiVersion));
+
+/** Returns an error that kubectl would have too, or else what was left out, if anything. */
+function classifyProblem({ type, error, value, fieldPath = "" }: ScanProblem, file: string) {
+  if (type === "duplicate-keys") return {};
+  if (type === "trailing-text") return { skipped: "text after the end of a document, which is never applied" };
+  if (type === "syntax") return { error: error.message.slice(`${file}: `.length) };
+  if (isSettings(value)) return { skipped: "the settings of a tool" };
+
+  const fields = isRecord(value) ? value : {};
+  const missing = MANIFEST_KEYS.filter((key) => !fields[key]);
+  const flaw =
+    missing.length > 0 ? `has no ${missing.join(" and no ")}` : "has an invalid apiVersion, kind or metadata";
+  if (fieldPath.startsWith(".items")) return { error: `${fieldPath.slice(1)} of the list ${flaw}` };
+  const isMeantAsObject = missing.length <= 1 && (fields.spec || BUILT_IN_KINDS.has(fields.kind));
+  return isMeantAsObject ? { error: `the object ${flaw}` } : { skipped: "a document that is no manifest" };
+}
+
+/** Returns undefined for a file that is no manifest. One that only has the wrong encoding gets an error. */
+function decodeManifest(file: string, content: Buffer): string | undefined {
+  if (!looksLikeManifest(decodeText(content).replaceAll("\0", ""))) return undefined;
+  try {
+    return textOfFile(content, file);
+  } catch (error) {
+    throw new RenderError((error as Error).message.slice(file.length).replace(/^[:,] /, ""), file);
+  }
+}
 
 async function readManifestFile(file: string, content: Buffer, notes: RenderNotes): Promise<DefinedObject[]> {
-  const skip = (what: string): [] => {
-    notes.notChecked.push({ what, file });
+  const skip = (what: string): void => void notes.notChecked.push({ what, file });
+  const refuse = (message: string, line?: number): void =>
+    void notes.findings.push(invalidManifest(message, { file, line }));
+
+  const text = decodeManifest(file, content);
+  const scanned = text === undefined ? undefined : await scanManifests(text, file);
+  if (!scanned || scanned.problems.some(({ type }) => type === "template")) {
+    skip(scanned ? "a template" : "a file that is no manifest");
     return [];
-  };
-  const whole = textOfFile(content, file);
-  if (!looksLikeManifest(whole)) return skip("a file that is no manifest");
-  const defined: DefinedObject[] = [];
-  for (const { text, line } of splitDocuments(whole)) {
-    let document: unknown;
-    try {
-      document = await parseYaml(text);
-    } catch {
-      if (findTemplateLine(whole) !== undefined) return skip("a template");
-      // With this padding, the message has the file's line number.
-      const error = await parseYaml("\n".repeat(line - 1) + text).catch(String);
-      notes.findings.push(invalidManifest(String(error).replace(/^\w*Error: /, ""), { file, line }));
-      continue;
-    }
-    const objects = objectsIn(document);
-    const missing = MANIFEST_KEYS.filter((key) => !isRecord(document) || !document[key]);
-    if (isRecord(document) && SETTINGS_GROUP.test(String(document.apiVersion))) skip("the settings of a tool");
-    else if (objects.length > 0) defined.push(...objects.map((object) => ({ object, file, line })));
-    else if (isRecord(document) && document.spec && missing.length === 1)
-      notes.findings.push(invalidManifest(`the object has no ${missing[0]}`, { file, line }));
-    else if (document !== null) skip("a document that is no manifest");
   }
-  const isExample = ({ object }: DefinedObject) => object.kind === "Secret" && EXAMPLE_FILE.test(path.basename(file));
-  return defined.filter((item) => !isExample(item) || !skip("the example of a Secret"));
+  for (const problem of scanned.problems) {
+    const { error, skipped } = classifyProblem(problem, file);
+    if (error) refuse(error, problem.line);
+    if (skipped) skip(skipped);
+  }
+
+  const defined: DefinedObject[] = [];
+  for (const { object, origin } of scanned.objects) {
+    const { line } = origin.document;
+    if (isSettings(object)) skip("the settings of a tool");
+    else if (object.kind === "Secret" && EXAMPLE_FILE.test(path.basename(file))) skip("the example of a Secret");
+    else if (origin.fieldPath.startsWith("[")) refuse("an array of objects cannot be applied: use kind: List", line);
+    else defined.push({ object: object as DefinedObject["object"], file, line });
+  }
+  return defined;
 }
 
 /** A folder can have alternatives for one object, such as one for each stage. The first is checked. */

@@ -12,13 +12,7 @@ import { keyOfObject } from "../../diagnosis/findings/finding.js";
 import { isVariantOf } from "../../diagnosis/objects/similar-names.js";
 import { subjectOf } from "../../diagnosis/objects/workloads.js";
 import { podReferences, referencesOf, usedKeys } from "../../diagnosis/references/table.js";
-import type { ClusterNeed, DefinedObject, RenderedRevision } from "./types.js";
-
-export interface NamedNeed extends ClusterNeed {
-  readonly user: NamedObject;
-  /** Set if a pod starts without it. */
-  readonly isOptional?: boolean | undefined;
-}
+import type { ClusterNeed, DefinedObject, NamedNeed, RenderedRevision } from "./types.js";
 
 const BUILT_IN_GROUPS = new Set(["extensions", ...KINDS.map(({ group }) => group)]);
 const CLUSTER_SCOPED = new Set(["ClusterIssuer", ...KINDS.flatMap(({ kind, namespaced }) => (namespaced ? [] : kind))]);

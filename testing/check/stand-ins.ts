@@ -9,8 +9,8 @@ import { HOST_PATH_PROVISIONER } from "../../controllers/volume/classes.js";
 import { findDriverModel } from "../../controllers/volume/driver/models.js";
 import { formatObject, keyOfObject } from "../../diagnosis/findings/finding.js";
 import { STAND_IN_VALUE } from "./manifests.js";
-import { indexOf, listForeignObjects, listNeeds, type NamedNeed, nameOf, typeOf } from "./needs.js";
-import type { ClusterNeed, DefinedObject, RenderedRevision } from "./types.js";
+import { indexOf, listForeignObjects, listNeeds, nameOf, typeOf } from "./needs.js";
+import type { ClusterNeed, DefinedObject, NamedNeed, RenderedRevision } from "./types.js";
 
 /** A controller, a hook or a StatefulSet may yet create these, so they are supplied only if that has not happened. */
 const MAY_BE_CREATED = /^(Secret|ConfigMap|PersistentVolumeClaim)$/;

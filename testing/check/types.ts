@@ -1,4 +1,5 @@
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { ClusterOptions } from "../../cluster/options/index.js";
 import type { Finding } from "../../diagnosis/findings/finding.js";
 
@@ -19,13 +20,23 @@ export interface PathCheckOptions {
   onProgress(step: string): void;
 }
 
+/** One run of the command. */
+export interface PathRun {
+  /** The temporary folder. */
+  readonly scratch: string;
+  readonly options: PathCheckOptions;
+}
+
 /** What gets a cluster of its own. Paths are absolute. */
 export type CheckUnit =
   | { readonly type: "chart" | "kustomization"; readonly path: string }
   | { readonly type: "manifests"; readonly path: string; readonly files: readonly string[] };
 
 export interface DefinedObject {
+  /** Without nulls, which mean the same as leaving a field out. */
   readonly object: ConventionalObject & { readonly kind: string; readonly apiVersion: string };
+  /** With its nulls, which the API server may refuse. */
+  readonly written?: DefinedObject["object"];
   readonly file: string;
   readonly line?: number | undefined;
   /** Set if mockube has replaced an encrypted value or a variable. */
@@ -65,7 +76,13 @@ export interface ClusterNeed {
   readonly isNew?: boolean | undefined;
 }
 
-interface UncheckedPart {
+export interface NamedNeed extends ClusterNeed {
+  readonly user: NamedObject;
+  /** Set if a pod starts without it. */
+  readonly isOptional?: boolean | undefined;
+}
+
+export interface UncheckedPart {
   readonly what: string;
   readonly file?: string;
 }
@@ -77,15 +94,75 @@ export interface RenderNotes {
   readonly notChecked: UncheckedPart[];
 }
 
+/** The result of the first step. */
+export interface RenderedUnit extends RenderNotes {
+  readonly type: CheckUnit["type"];
+  /** As reports show it. */
+  readonly path: string;
+  /** Undefined if it cannot be rendered. */
+  readonly current?: RenderedRevision | undefined;
+  /** Undefined without `against`, and if the unit is new. */
+  readonly old?: RenderedRevision | undefined;
+  /** Why there is no verdict, and what to do. */
+  readonly reason?: string;
+}
+
+export type Step =
+  | { readonly type: "install" | "upgrade" | "restart" | "test" }
+  | { readonly type: "self-upgrade"; readonly version: string };
+
+/** A finding as the rehearsal has seen it. The judge decides by the fields, and never by the finding's words. */
+export interface ObservedFinding {
+  readonly finding: FileFinding;
+  /** Equal for the same problem at every step and in both revisions. */
+  readonly key: string;
+  /** Set if the finding's object is a stand-in. */
+  readonly isOfStandIn?: boolean;
+  /** The Secret whose value has changed, or the object that is missing. */
+  readonly subject?: NamedObject | undefined;
+  /** Set if mockube has invented a value of the subject, in either revision. */
+  readonly isSubjectInvented?: boolean;
+  readonly refusedFields?: readonly string[] | undefined;
+}
+
+/** What a step has left behind. */
+export interface StepOutcome {
+  /** The errors of Helm or kubectl. */
+  readonly refusals: readonly ObservedFinding[];
+  /** The cluster's own findings. */
+  readonly observations: readonly ObservedFinding[];
+  readonly unmetNeeds: readonly NamedNeed[];
+  readonly workloads: number;
+  /** The name of a webhook outside the cluster that has blocked a request. */
+  readonly unreachableWebhook?: string | undefined;
+}
+
+export interface StepRecord extends StepOutcome {
+  readonly step: Step;
+}
+
+/** The result of the second step. */
+export interface Rehearsal {
+  /** The installation of the old revision, with its tests. */
+  readonly baseline?: StepOutcome | undefined;
+  /** What was deleted before the upgrade, so that it is created again. */
+  readonly replaced: readonly NamedObject[];
+  /** Empty if the old revision was refused. Nothing follows a step that was refused. */
+  readonly steps: readonly StepRecord[];
+  /** The custom objects whose CRD is a stand-in. */
+  readonly withoutSchema: readonly DefinedObject[];
+}
+
+/** The result of the third step. */
 export interface PathReport extends RenderNotes {
   readonly path: string;
   /** What was done, such as `upgraded`. */
-  readonly steps: string[];
-  objects: number;
-  workloads: number;
-  verdict: "passed" | "failed" | "none";
+  readonly steps: readonly string[];
+  readonly objects: number;
+  readonly workloads: number;
+  readonly verdict: "passed" | "failed" | "none";
   /** Why there is no verdict, and what to do. */
-  reason?: string;
+  readonly reason?: string;
 }
 
 /** Says what is missing for a verdict, and what to do. */

@@ -129,6 +129,7 @@ function findDanglingReferences(context: CheckContext, subject: CheckSubject): D
         object: ref,
         ...locate(reference, dangling),
         referenceField: reference.field,
+        subject: dangling.missing,
         message,
         facts,
         fix: fixFor(context, subject, reference, dangling),

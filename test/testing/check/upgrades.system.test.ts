@@ -249,6 +249,24 @@ describe.runIf(hasTool("kubectl"))("the check of kustomizations and manifests", 
     expect(code).toBe(1);
   });
 
+  it("excuses an inherited crash whose pod has another name, but not a new one under a similar name", async () => {
+    const backup = (name: string, text: string, image = "busybox") => {
+      const object = deployment({ ...script(text), image });
+      return JSON.parse(JSON.stringify(object).replaceAll('"shop"', JSON.stringify(name)));
+    };
+    const project = createProject({
+      "old/app.yaml": [backup("backup-mssql", "exit 3"), backup("backup-pgsql", "sleep infinity")],
+      "new/app.yaml": [backup("backup-mssql", "exit 3", "busybox:1.37"), backup("backup-pgsql", "exit 3")],
+    });
+    const { findings }: { findings: FileFinding[] } = JSON.parse(
+      (await project.check("new --against old --timeout 30s --json")).stdout,
+    );
+    const namesWith = (wanted: string) =>
+      new Set(findings.filter(({ severity }) => severity === wanted).map(({ object }) => object.name));
+    expect(namesWith("error")).toEqual(new Set(["backup-pgsql"]));
+    expect(namesWith("warning")).toEqual(new Set(["backup-mssql"]));
+  });
+
   it("reports only the refusal if an upgrade is applied in part", async () => {
     const labelled = (objects: object) => JSON.parse(JSON.stringify(objects).replaceAll('"app"', '"name"'));
     const project = createProject({

@@ -1,0 +1,146 @@
+/** The third step: turns what was rendered and rehearsed into a report with a verdict. Pure. */
+import type { Kind } from "../../api/kinds/kind.js";
+import { formatList, formatTarget, keyOfObject, NOT_RUN } from "../../diagnosis/findings/finding.js";
+import { judgeFindings, type RehearsedRevisions } from "./judge-findings.js";
+import {
+  createContradictionFinder,
+  isCustom,
+  listExpansionNeeds,
+  listForeignObjects,
+  listNeeds,
+  typeOf,
+} from "./needs.js";
+import { listNodeNeeds } from "./nodes.js";
+import { listProvisionerNeeds } from "./stand-ins.js";
+import { describeStep } from "./steps.js";
+import type {
+  ClusterNeed,
+  FileFinding,
+  NamedNeed,
+  PathCheckOptions,
+  PathReport,
+  Rehearsal,
+  RenderedRevision,
+  RenderedUnit,
+  UncheckedPart,
+} from "./types.js";
+
+export interface CheckedUnit extends RenderedUnit {
+  /** Undefined if there was nothing to install. */
+  readonly rehearsal?: Rehearsal | undefined;
+}
+
+export interface Policy extends Pick<PathCheckOptions, "against" | "failsOn" | "valuesFiles" | "helmFlags"> {
+  /** The built-in kinds that the cluster serves. */
+  readonly kinds: readonly Kind[];
+}
+
+function listSteps({ current, old, rehearsal }: CheckedUnit, { against }: Policy): string[] {
+  const names: string[] = [];
+  if (against && current && !old) names.push(`new since ${against}`);
+  if (!rehearsal?.steps.length) return names;
+  if (old) names.push(`installed ${against}`);
+  if (rehearsal.replaced.length > 0) names.push(`replaced ${formatList(rehearsal.replaced.map(formatTarget))}`);
+  for (const { step, refusals } of rehearsal.steps)
+    names.push(refusals.length > 0 ? `${describeStep(step)} (failed)` : describeStep(step));
+  return names;
+}
+
+/** Says why the rehearsal proves nothing, if that is so. */
+function findObstacle({ baseline, steps }: Rehearsal, { against }: Policy): string | undefined {
+  const refusal = baseline?.refusals.at(0)?.finding;
+  if (refusal)
+    return `${against} does not install: ${refusal.file}: ${refusal.message}\nChoose another revision, or leave --against out to check only the new one`;
+  const webhook = steps.at(-1)?.unreachableWebhook;
+  return webhook && `the webhook "${webhook}" is outside the cluster, which dials nothing. Leave it out of the check`;
+}
+
+const listNeedsOf = (revision: RenderedRevision, named: readonly NamedNeed[]): ClusterNeed[] => [
+  ...named.map(({ user, isOptional, ...need }) => need),
+  ...listForeignObjects(revision.objects).map((item) => ({
+    kind: "CustomResourceDefinition",
+    name: `for ${typeOf(item)}`,
+    file: item.file,
+  })),
+  ...listProvisionerNeeds(revision),
+  ...listNodeNeeds(revision.objects),
+];
+
+function listClusterNeeds({ current, old, rehearsal }: RehearsedRevisions): ClusterNeed[] {
+  const findContradiction = createContradictionFinder(current, old);
+  const unmet = rehearsal.steps.at(-1)?.unmetNeeds ?? [];
+  const named = unmet.filter((need) => !findContradiction(need));
+  const needs = listNeedsOf(current, named);
+  if (!old) return needs;
+  const known = new Set(listNeedsOf(old, listNeeds(old)).map(keyOfObject));
+  return [
+    ...listExpansionNeeds(current, old),
+    ...needs.map((need) => ({ ...need, isNew: !known.has(keyOfObject(need)) })),
+  ];
+}
+
+function listUnchecked(
+  { current, rehearsal }: RehearsedRevisions,
+  findings: readonly FileFinding[],
+  { valuesFiles, helmFlags }: Policy,
+): UncheckedPart[] {
+  const parts: UncheckedPart[] = [];
+  for (const [type, items] of Map.groupBy(rehearsal.withoutSchema, typeOf))
+    parts.push({ what: `${items.length} of kind ${type}`, file: items[0].file });
+  for (const { object, message, file } of findings.filter(({ code }) => code === "HelmTestNotRun"))
+    parts.push({ what: `${formatTarget(object)}: ${message.split("\n", 1)[0]}`, file });
+  const skipped = findings.filter(({ code }) => code === NOT_RUN).map(({ object }) => formatTarget(object));
+  if (skipped.length > 0) parts.push({ what: `the programs of ${formatList(skipped)}` });
+  if (current.chart) parts.push({ what: "other values than the chart's own and those of your flags" });
+  else if (valuesFiles.length + helmFlags.length > 0)
+    parts.push({ what: "the flags for Helm, because this is no chart" });
+  return parts;
+}
+
+function decide(
+  { type, current }: CheckedUnit,
+  findings: readonly FileFinding[],
+  { failsOn }: Policy,
+): Pick<PathReport, "verdict" | "reason"> {
+  const fails = ({ severity, code }: FileFinding): boolean =>
+    severity === "error" || (severity === "warning" && failsOn(code));
+  if (findings.some(fails)) return { verdict: "failed" };
+  if (current?.objects.some((item) => item.object.kind !== "Namespace" && !isCustom(item)))
+    return { verdict: "passed" };
+  const advice =
+    type === "chart" ? "Pass values that enable some with -f or --set" : "Name a chart, a kustomization or manifests";
+  const reason = `there is nothing to check, because it has no objects of Kubernetes' own kinds. ${advice}`;
+  return { verdict: "none", reason };
+}
+
+const withoutRepeats = (needs: readonly ClusterNeed[]): ClusterNeed[] =>
+  [...Map.groupBy(needs, keyOfObject).values()].map(([first]) => first);
+
+export function judge(unit: CheckedUnit, policy: Policy): PathReport {
+  const { path, current, old, rehearsal } = unit;
+  const rendered = {
+    path,
+    steps: listSteps(unit, policy),
+    objects: 0,
+    workloads: 0,
+    findings: unit.findings,
+    needs: withoutRepeats(unit.needs),
+    notChecked: unit.notChecked,
+  };
+  const reason = unit.reason ?? (rehearsal && findObstacle(rehearsal, policy));
+  if (reason) return { ...rendered, verdict: "none", reason };
+  if (!current || !rehearsal) return { ...rendered, ...decide(unit, unit.findings, policy) };
+
+  const revisions = { current, old, rehearsal };
+  const found = judgeFindings(revisions, policy);
+  const findings = [...unit.findings, ...found.filter(({ code }) => code !== "HelmTestNotRun")];
+  return {
+    ...rendered,
+    objects: current.objects.length - rehearsal.withoutSchema.length,
+    workloads: rehearsal.steps.at(-1)?.workloads ?? 0,
+    findings,
+    needs: withoutRepeats([...unit.needs, ...listClusterNeeds(revisions)]),
+    notChecked: [...unit.notChecked, ...listUnchecked(revisions, found, policy)],
+    ...decide(unit, findings, policy),
+  };
+}

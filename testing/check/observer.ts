@@ -1,0 +1,91 @@
+/** Asks the diagnosis about a rehearsal's cluster, and keeps with each finding the facts that the judge needs. */
+import { JOBS, PODS, REPLICA_SETS } from "../../client/api.js";
+import { inEnglish, type Phrase, verbatim } from "../../client/explanations/phrase.js";
+import { type Cluster, clusterInspectors } from "../../cluster/cluster.js";
+import { collectFindings } from "../../diagnosis/check/index.js";
+import type { CheckContext } from "../../diagnosis/context.js";
+import { completeFinding } from "../../diagnosis/evidence/log-excerpt.js";
+import { type Finding, keyOfObject, type RawFinding } from "../../diagnosis/findings/finding.js";
+import { createLocator, findMentioned } from "./findings.js";
+import { GeneratedNames } from "./generated-names.js";
+import { indexOf } from "./needs.js";
+import { causeOf, withoutCommands } from "./phrases.js";
+import type { StandIns } from "./stand-ins.js";
+import type { FileFinding, ObservedFinding, PathCheckOptions, RenderedRevision, StepOutcome } from "./types.js";
+
+/** Source: the error of the API server's webhook client. */
+const UNREACHABLE_WEBHOOK = /failed calling webhook "([^"]*)".*network is unreachable/;
+
+/** A command that has to stay names no real kubeconfig, so it cannot reach the user's cluster. */
+const wordLeniently = (phrase: Phrase): string => inEnglish(withoutCommands(phrase) ?? phrase);
+
+/** Leaves out the facts and the fix that consist of commands for the temporary cluster. */
+function wordFinding(context: CheckContext, raw: RawFinding): Finding {
+  const translate = (phrase: Phrase): string =>
+    phrase === raw.message ? wordLeniently(phrase) : inEnglish(withoutCommands(phrase) ?? verbatim(""));
+  const finding = completeFinding(context, raw, translate);
+  const message = finding.message.split("\n").filter(Boolean).join("\n");
+  return finding.fix ? { ...finding, message } : { ...finding, message, hasFix: false, steps: undefined };
+}
+
+export class Observer {
+  private readonly names: GeneratedNames;
+  private readonly locate: ReturnType<typeof createLocator>;
+
+  /** `revisions` begins with the new one. `file` is for a finding whose object has no definition. */
+  constructor(
+    private readonly revisions: readonly RenderedRevision[],
+    private readonly standIns: StandIns,
+    private readonly options: Pick<PathCheckOptions, "timeoutMs" | "minUptimeMs">,
+    private readonly file: string,
+  ) {
+    this.names = new GeneratedNames(revisions.flatMap(({ objects }) => objects.map(({ object }) => object)));
+    this.locate = createLocator(...revisions.map(indexOf));
+  }
+
+  /** Call this before anything is installed, because a finding can name a pod that is gone. */
+  watch({ informers }: Cluster): void {
+    for (const informer of [informers.informer(PODS), informers.informer(REPLICA_SETS), informers.informer(JOBS)])
+      informer.handle({ add: (object) => this.names.add(object), update: (_, object) => this.names.add(object) });
+  }
+
+  /** Waits for rollouts, unless something was refused. */
+  async observe(cluster: Cluster, refused: readonly FileFinding[]): Promise<StepOutcome> {
+    const { timeoutMs, minUptimeMs } = refused.length > 0 ? { timeoutMs: 0, minUptimeMs: 0 } : this.options;
+    const inspect = clusterInspectors.get(cluster);
+    if (!inspect) throw new Error("a rehearsal's cluster must run in this thread");
+    const context: CheckContext = { ...(await inspect({ timeoutMs, minUptimeMs })), caller: "cli" };
+    const collected = await collectFindings(context, wordLeniently, undefined, timeoutMs > 0 ? minUptimeMs : 0);
+
+    const refusals = refused.map((finding) => ({ finding, key: this.keyOf(finding, verbatim(finding.message)) }));
+    const observations = collected.findings.map((raw) => this.describe(collected.context, raw));
+    const webhooks = [...refusals, ...observations].map(({ finding }) => UNREACHABLE_WEBHOOK.exec(finding.message));
+    return {
+      refusals,
+      observations,
+      unmetNeeds: this.standIns.listUnmet(),
+      workloads: collected.workloads,
+      unreachableWebhook: webhooks.find(Boolean)?.[1],
+    };
+  }
+
+  private describe(context: CheckContext, raw: RawFinding): ObservedFinding {
+    const { object, subject, refusedFields } = raw;
+    const finding = wordFinding(context, raw);
+    const definition = this.locate(object) ?? findMentioned(finding.message, this.revisions[0].objects);
+    return {
+      finding: { ...finding, file: definition?.file ?? this.file, line: definition?.line },
+      key: this.keyOf(finding, raw.message, raw.failedContainer?.container ?? raw.skippedIn),
+      isOfStandIn: this.standIns.has(object),
+      subject,
+      isSubjectInvented: subject !== undefined && this.standIns.wasInvented(subject),
+      refusedFields,
+    };
+  }
+
+  private keyOf({ code, object, field }: Finding, cause: Phrase, container = ""): string {
+    const { stabilize } = this.names;
+    const workload = keyOfObject({ ...object, name: stabilize(object.name) });
+    return JSON.stringify([code, workload, field, container, causeOf(cause, stabilize)]);
+  }
+}
