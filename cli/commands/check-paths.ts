@@ -63,11 +63,11 @@ export async function runPathCheck(paths: readonly string[], request: PathCheckR
   const { clusterFlags, json, allNotes } = request;
   const cluster = await toClusterOptions(clusterFlags, warn);
   const platform = `Kubernetes ${getRelease(cluster.kubernetesVersion).version}, environment ${cluster.environment ?? "local"}`;
-  const reports: PathReport[] = [];
-  for await (const report of checkPaths(paths, { ...request, cluster, onProgress: printProgress })) {
-    printProgress();
+  const reports = await checkPaths(paths, { ...request, cluster, onProgress: printProgress });
+  printProgress();
+  for (const [i, report] of reports.entries()) {
     const lines = json ? [] : formatPathReport(report, VERDICTS[report.verdict], platform, allNotes);
-    if (reports.push(report) > 1 && !json) print("");
+    if (i > 0 && !json) print("");
     if (process.env.GITHUB_ACTIONS === "true") printOnGitHub(report, lines, json ? printStderr : print);
     else print(...lines);
   }

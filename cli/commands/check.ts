@@ -17,6 +17,7 @@ interface CheckFlags extends ListFlags {
   readonly namespace?: string;
   readonly timeout: string;
   readonly against?: string;
+  readonly allowRemoval?: readonly string[];
   readonly release?: string;
   readonly values?: readonly string[];
   readonly minUptime: string;
@@ -98,6 +99,11 @@ function addPathFlags(command: Command, helmFlags: string[]): Command {
   command
     .optionsGroup(WITH_PATH)
     .option("--against <ref>", "install this Git revision or folder first, and upgrade it")
+    .option(
+      "--allow-removal <name>",
+      "accept the loss of an object or a folder, such as pvc/uploads; can be repeated",
+      (name, names: string[] = []) => [...names, name],
+    )
     .option("-f, --values <file>", "a chart's values file; can be repeated", (file, files: string[] = []) => [
       ...files,
       file,

@@ -21,6 +21,18 @@ export const FINDINGS = {
     ["error", "warning"],
     "A checked path names an object that it [should have defined](../helm.md#what-your-cluster-must-supply). For a claim that nothing contradicts, it is a warning.",
   ),
+  DeletedObject: finding(
+    ["error"],
+    "The upgrade of a checked path [deletes a CRD, a Namespace or a PersistentVolume](check-paths.md#removals).",
+  ),
+  MovedObject: finding(
+    ["warning"],
+    "A claim, a volume, a CRD or a Namespace has [moved to another kustomization](check-paths.md#removals), so the one that had it may prune it.",
+  ),
+  UnusedAllowance: finding(
+    ["warning"],
+    "`--allow-removal` or its trailer [names something](check-paths.md#acknowledge-a-removal) that the upgrade does not remove.",
+  ),
   HelmReleaseFailed: finding(["error"], "The latest revision of a Helm release has failed."),
   HelmTestFailed: finding(
     ["error", "warning"],

@@ -12,7 +12,7 @@ import { commandLine } from "../../client/explanations/commands.js";
 import { readableEntries } from "../../host/files/readable-entries.js";
 import { parseYaml, readRendered } from "./manifests.js";
 import { runProgram } from "./programs.js";
-import { type RevisionTree, shown } from "./trees.js";
+import { isBelow, type RevisionTree, shown } from "./trees.js";
 import {
   type DefinedObject,
   NoVerdictError,
@@ -38,6 +38,8 @@ export interface ChartRendering {
   readonly kubernetes: Release;
   /** The new revision, if this is the old one. */
   readonly successor?: RenderedChart | undefined;
+  /** The folder that the new revision was copied from. */
+  readonly successorPath?: string | undefined;
 }
 
 /** Local dependencies could include each other. */
@@ -101,10 +103,17 @@ async function refersToOtherSchemas(folder: string): Promise<boolean> {
 }
 
 /** The old revision reads its own version of each file, if it has one. */
-async function valuesFlags(tree: RevisionTree, { target, options, successor }: ChartRendering): Promise<string[]> {
+async function valuesFlags(
+  tree: RevisionTree,
+  source: string,
+  { target, options, successor, successorPath = source }: ChartRendering,
+): Promise<string[]> {
   const flags: string[] = [];
   for (const [i, name] of options.valuesFiles.entries()) {
-    const [file, copy] = [path.resolve(name), `${target}-values-${i}.yaml`];
+    const given = path.resolve(name);
+    // A file inside the chart has moved with it.
+    const file = isBelow(given, successorPath) ? path.join(source, path.relative(successorPath, given)) : given;
+    const copy = `${target}-values-${i}.yaml`;
     if (successor && (await tree.typeOf(file)) === "file") await tree.copy(file, copy);
     // Helm reads a comma as the end of a name, and a pipe can be read only once.
     else if (!successor) await writeFile(copy, await readFile(file));
@@ -151,7 +160,7 @@ export async function renderChart(
   const release = successor?.release ?? options.release ?? ownName;
   const flags = [
     `--namespace=${options.namespace ?? "default"}`,
-    ...(await valuesFlags(tree, rendering)),
+    ...(await valuesFlags(tree, source, rendering)),
     ...options.helmFlags,
   ];
   if (await refersToOtherSchemas(folder)) flags.push(SKIP_SCHEMA);

@@ -1,4 +1,5 @@
 /** Formats the report of a path as text, and as annotations for GitHub Actions. Pure. */
+import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { formatFindings, pluralize } from "../../diagnosis/check/report.js";
 import { formatList, formatTarget, NOT_RUN } from "../../diagnosis/findings/finding.js";
 import type { ClusterNeed, PathReport } from "./types.js";
@@ -34,6 +35,10 @@ export function formatPathReport(report: PathReport, verdict: string, cluster: s
   return [
     ...(steps.length > 0 ? [`${path}: ${steps.join(", ")}`] : []),
     ...blocks.flat(),
+    ...section(
+      "allowed removals:",
+      report.allowedRemovals.map(({ what, by }) => escapeControlCharacters(`  ${what} (${by})`)),
+    ),
     ...section("your cluster must supply:", needs.map(formatNeed)),
     ...section("not checked:", formatUnchecked(report)),
     ...(reason

@@ -15,6 +15,7 @@ import { helmHooksOf } from "../../diagnosis/objects/workloads.js";
 import { createFinding, findMentioned } from "./findings.js";
 import { indexOf, nameOf } from "./needs.js";
 import { runProgram } from "./programs.js";
+import { refusesPruning } from "./protection.js";
 import type { StandIns } from "./stand-ins.js";
 import type { DefinedObject, FileFinding, RenderedChart, RenderedRevision } from "./types.js";
 
@@ -23,6 +24,8 @@ export interface Installer {
   readonly standIns: StandIns;
   readonly scratch: string;
   readonly timeoutMs: number;
+  /** The keys of the objects that another unit has taken over. */
+  readonly movedObjects: ReadonlyMap<string, unknown>;
   /** The unit's path, for an error that names no object. */
   readonly file: string;
 }
@@ -150,9 +153,8 @@ function isReplaced({ object }: DefinedObject, old: DefinedObject): boolean {
   const acknowledgement = annotations[REPLACE_ANNOTATION];
   if (acknowledgement !== undefined && acknowledgement !== old.object.metadata.annotations?.[REPLACE_ANNOTATION])
     return true;
-  const isHook = ["helm.sh/hook", "argocd.argoproj.io/hook", "kustomize.toolkit.fluxcd.io/force"].some(
-    (key) => key in annotations,
-  );
+  const isForced = annotations["kustomize.toolkit.fluxcd.io/force"]?.toLowerCase() === "enabled";
+  const isHook = isForced || "helm.sh/hook" in annotations || "argocd.argoproj.io/hook" in annotations;
   return /^(Job|Pod)$/.test(object.kind) && (isHook || Reflect.has(object.spec ?? {}, "ttlSecondsAfterFinished"));
 }
 
@@ -167,14 +169,43 @@ export function listReplaced(revision: RenderedRevision, old: RenderedRevision):
   });
 }
 
-async function deleteAll(cluster: Cluster, items: readonly DefinedObject[], revision: RenderedRevision): Promise<void> {
+async function deleteAll(
+  cluster: Cluster,
+  items: readonly DefinedObject[],
+  revision: RenderedRevision,
+  { wait = true } = {},
+): Promise<void> {
   for (const item of items) {
     const { kind, namespace, name }: NamedObject = nameOf(item, revision);
     const type = [kind.toLowerCase(), groupOf(item.object.apiVersion)].filter(Boolean).join(".");
     // A hook may be gone, and so may the kind of a custom object.
-    await cluster.delete(`${type}/${name}`, { namespace }).catch(() => {});
+    await cluster.delete(`${type}/${name}`, { namespace, wait }).catch(() => {});
   }
   if (items.length > 0) await cluster.time.settle(60_000);
+}
+
+/** Deletes what `revision` no longer has, as Flux and Argo CD do. A claim goes only after its pods, so nothing waits. */
+async function prune(
+  { cluster, movedObjects }: Installer,
+  old: RenderedRevision,
+  revision?: RenderedRevision,
+): Promise<void> {
+  const current = revision ? indexOf(revision) : new Map();
+  const removed = [...indexOf(old)].filter(([key]) => !current.has(key) && !movedObjects.has(key));
+  const pruned = removed.map(([, item]) => item).filter(({ object }) => !refusesPruning(object));
+  await deleteAll(cluster, pruned, old, { wait: false });
+}
+
+/** Removes a unit that the new revision has deleted, and returns what was refused. */
+export async function uninstall(installer: Installer, old: RenderedRevision): Promise<FileFinding[]> {
+  if (!old.chart) {
+    await prune(installer, old);
+    return [];
+  }
+  const error = await runHelm(installer, ["uninstall", `--namespace=${old.namespace}`, "--", old.chart.release]);
+  await installer.cluster.time.advance(CREATION_MS);
+  if (error === undefined) return [];
+  return [createFinding("HelmReleaseFailed", { kind: "", name: "" }, `helm: ${error}`, installer)];
 }
 
 /** Installs or upgrades, and returns what was refused. Like Helm, an upgrade deletes what the revision has removed. */
@@ -190,13 +221,7 @@ export async function install(
   const refusals = await (revision.chart
     ? installChart(installer, revision, revision.chart)
     : applyManifests(installer, revision));
-  if (old && !revision.chart && refusals.length === 0) {
-    const current = indexOf(revision);
-    const removed = [...indexOf(old)].flatMap(([key, item]) =>
-      current.has(key) || isNamespaceOrCrd(item.object) ? [] : item,
-    );
-    await deleteAll(cluster, removed, old);
-  }
+  if (old && !revision.chart && refusals.length === 0) await prune(installer, old, revision);
   await cluster.time.advance(CREATION_MS);
   await standIns.complete(cluster);
   return refusals;

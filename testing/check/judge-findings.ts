@@ -3,7 +3,7 @@ import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { FindingCode } from "../../diagnosis/findings/codes.js";
 import { formatList, keyOfObject, NOT_RUN } from "../../diagnosis/findings/finding.js";
 import { createFinding, createLocator } from "./findings.js";
-import { createContradictionFinder, indexOf } from "./needs.js";
+import { createContradictionFinder, indexOf, nameOf } from "./needs.js";
 import { describeStep } from "./steps.js";
 import type { FileFinding, ObservedFinding, Rehearsal, RenderedRevision, Step, StepOutcome } from "./types.js";
 
@@ -105,11 +105,18 @@ function judgeNeeds(
   });
 }
 
+/** An object that has moved, or that is protected, still meets a need although its definition is gone. */
+export function withoutSurvivors({ old, rehearsal }: RehearsedRevisions): RenderedRevision | undefined {
+  const survivors = rehearsal.inventories?.after.objects;
+  return old && { ...old, objects: old.objects.filter((item) => !survivors?.has(keyOfObject(nameOf(item, old)))) };
+}
+
 /** Keeps each problem once: as it first appeared, or as it first was an error. */
-function listSightings({ current, old, rehearsal }: RehearsedRevisions): Sighting[] {
+function listSightings(unit: RehearsedRevisions): Sighting[] {
+  const { current, rehearsal } = unit;
   const sightings = new Map<string, Sighting>();
   for (const [i, record] of rehearsal.steps.entries()) {
-    const needs = i === 0 ? judgeNeeds(record, current, old) : [];
+    const needs = i === 0 ? judgeNeeds(record, current, withoutSurvivors(unit)) : [];
     for (const observation of [...joinRefusals(record), ...needs]) {
       const known = sightings.get(observation.key);
       const isNews = !known || (isError(observation) && !isError(known));
@@ -126,7 +133,7 @@ function listOldErrors({ old, rehearsal: { baseline } }: RehearsedRevisions): Se
   return new Set(errors.map(({ key }) => key));
 }
 
-const withFact = (finding: FileFinding, fact: string): FileFinding => ({
+export const withFact = (finding: FileFinding, fact: string): FileFinding => ({
   ...finding,
   message: `${finding.message}\n${fact}`,
 });
@@ -163,7 +170,7 @@ function adviseOnUnservedKind(finding: FileFinding, kinds: readonly Kind[]): Fil
 export function judgeFindings(
   unit: RehearsedRevisions,
   { against, kinds }: { readonly against?: string | undefined; readonly kinds: readonly Kind[] },
-): FileFinding[] {
+): ObservedFinding[] {
   const oldErrors = listOldErrors(unit);
   return listSightings(unit).map((sighting) => {
     const { step, key } = sighting;
@@ -173,8 +180,10 @@ export function judgeFindings(
       finding = withFact(finding, `this appeared at the step "${describeStep(step)}"`);
     if (isError(sighting) && oldErrors.has(key) && !NEVER_INHERITED.has(finding.code))
       finding = withFact({ ...finding, severity: "warning" }, `${against} has this error too`);
-    return finding.code === "RefusedUpdate"
-      ? adviseOnRefusedUpdate(finding, sighting)
-      : adviseOnUnservedKind(finding, kinds);
+    finding =
+      finding.code === "RefusedUpdate"
+        ? adviseOnRefusedUpdate(finding, sighting)
+        : adviseOnUnservedKind(finding, kinds);
+    return { ...sighting, finding };
   });
 }

@@ -1,7 +1,10 @@
 /** The third step: turns what was rendered and rehearsed into a report with a verdict. Pure. */
 import type { Kind } from "../../api/kinds/kind.js";
 import { formatList, formatTarget, keyOfObject, NOT_RUN } from "../../diagnosis/findings/finding.js";
-import { judgeFindings, type RehearsedRevisions } from "./judge-findings.js";
+import { Allowances, type RemovalAllowance } from "./allowances.js";
+import { createFinding } from "./findings.js";
+import { judgeFindings, type RehearsedRevisions, withoutSurvivors } from "./judge-findings.js";
+import { compileLedger, listChanges } from "./ledger.js";
 import {
   createContradictionFinder,
   isCustom,
@@ -11,12 +14,15 @@ import {
   typeOf,
 } from "./needs.js";
 import { listNodeNeeds } from "./nodes.js";
+import { reportRemovals } from "./removal-findings.js";
+import { listRemovals, type Removal } from "./removals.js";
 import { listProvisionerNeeds } from "./stand-ins.js";
 import { describeStep } from "./steps.js";
 import type {
   ClusterNeed,
   FileFinding,
   NamedNeed,
+  ObservedFinding,
   PathCheckOptions,
   PathReport,
   Rehearsal,
@@ -33,11 +39,17 @@ export interface CheckedUnit extends RenderedUnit {
 export interface Policy extends Pick<PathCheckOptions, "against" | "failsOn" | "valuesFiles" | "helmFlags"> {
   /** The built-in kinds that the cluster serves. */
   readonly kinds: readonly Kind[];
+  readonly allowances: readonly RemovalAllowance[];
 }
 
-function listSteps({ current, old, rehearsal }: CheckedUnit, { against }: Policy): string[] {
+function listSteps(
+  { current, old, rehearsal, reason, formerPath, deletedFolders }: CheckedUnit,
+  { against }: Policy,
+): string[] {
   const names: string[] = [];
-  if (against && current && !old) names.push(`new since ${against}`);
+  if (deletedFolders) names.push(`deleted since ${against}`);
+  else if (formerPath) names.push(`was ${formerPath} in ${against}`);
+  else if (against && current && !old && !reason) names.push(`new since ${against}`);
   if (!rehearsal?.steps.length) return names;
   if (old) names.push(`installed ${against}`);
   if (rehearsal.replaced.length > 0) names.push(`replaced ${formatList(rehearsal.replaced.map(formatTarget))}`);
@@ -66,8 +78,9 @@ const listNeedsOf = (revision: RenderedRevision, named: readonly NamedNeed[]): C
   ...listNodeNeeds(revision.objects),
 ];
 
-function listClusterNeeds({ current, old, rehearsal }: RehearsedRevisions): ClusterNeed[] {
-  const findContradiction = createContradictionFinder(current, old);
+function listClusterNeeds(unit: RehearsedRevisions): ClusterNeed[] {
+  const { current, old, rehearsal } = unit;
+  const findContradiction = createContradictionFinder(current, withoutSurvivors(unit));
   const unmet = rehearsal.steps.at(-1)?.unmetNeeds ?? [];
   const named = unmet.filter((need) => !findContradiction(need));
   const needs = listNeedsOf(current, named);
@@ -98,13 +111,14 @@ function listUnchecked(
 }
 
 function decide(
-  { type, current }: CheckedUnit,
-  findings: readonly FileFinding[],
+  { type, current, deletedFolders }: CheckedUnit,
+  { findings, allowedRemovals }: Pick<PathReport, "findings" | "allowedRemovals">,
   { failsOn }: Policy,
 ): Pick<PathReport, "verdict" | "reason"> {
   const fails = ({ severity, code }: FileFinding): boolean =>
     severity === "error" || (severity === "warning" && failsOn(code));
   if (findings.some(fails)) return { verdict: "failed" };
+  if (deletedFolders || allowedRemovals.length > 0) return { verdict: "passed" };
   if (current?.objects.some((item) => item.object.kind !== "Namespace" && !isCustom(item)))
     return { verdict: "passed" };
   const advice =
@@ -116,23 +130,54 @@ function decide(
 const withoutRepeats = (needs: readonly ClusterNeed[]): ClusterNeed[] =>
   [...Map.groupBy(needs, keyOfObject).values()].map(([first]) => first);
 
-export function judge(unit: CheckedUnit, policy: Policy): PathReport {
-  const { path, current, old, rehearsal } = unit;
+/** What is known of a unit before its removals are compared with the acknowledgements. */
+interface Assessment {
+  readonly unit: CheckedUnit;
+  /** Why there is no verdict. */
+  readonly reason: string | undefined;
+  readonly revisions?: RehearsedRevisions;
+  readonly observed: readonly ObservedFinding[];
+  readonly removals: readonly Removal[];
+}
+
+function assess(unit: CheckedUnit, policy: Policy): Assessment {
+  const { current, old, rehearsal } = unit;
+  const reason = unit.reason ?? (rehearsal && findObstacle(rehearsal, policy));
+  if (reason || !current || !rehearsal) return { unit, reason, observed: [], removals: [] };
+  const revisions = { current, old, rehearsal };
+  const observed = judgeFindings(revisions, policy);
+  // The objects of a document that cannot be read only seem to be removed.
+  const removals = unit.findings.length > 0 ? [] : listRemovals(revisions, observed, unit.movedObjects);
+  return { unit, reason, revisions, observed, removals };
+}
+
+function report(
+  { unit, reason, revisions, observed, removals }: Assessment,
+  allowed: Allowances,
+  policy: Policy,
+): PathReport {
+  const inventories = unit.rehearsal?.inventories;
   const rendered = {
-    path,
+    path: unit.path,
     steps: listSteps(unit, policy),
     objects: 0,
     workloads: 0,
     findings: unit.findings,
     needs: withoutRepeats(unit.needs),
     notChecked: unit.notChecked,
+    changes: inventories ? listChanges(compileLedger(inventories.before, inventories.after)) : [],
+    allowedRemovals: allowed.listFor(unit),
   };
-  const reason = unit.reason ?? (rehearsal && findObstacle(rehearsal, policy));
-  if (reason) return { ...rendered, verdict: "none", reason };
-  if (!current || !rehearsal) return { ...rendered, ...decide(unit, unit.findings, policy) };
+  if (allowed.coversFolder(unit)) return { ...rendered, verdict: "passed" };
+  const obstacle = reason ?? allowed.findAmbiguity(unit);
+  if (obstacle) {
+    const advice = reason && unit.deletedFolders ? `\n${allowed.adviseOnFolder(unit)}` : "";
+    return { ...rendered, verdict: "none", reason: obstacle + advice };
+  }
+  if (!revisions) return { ...rendered, ...decide(unit, rendered, policy) };
 
-  const revisions = { current, old, rehearsal };
-  const found = judgeFindings(revisions, policy);
+  const { current, rehearsal } = revisions;
+  const found = reportRemovals(unit, observed, removals, allowed);
   const findings = [...unit.findings, ...found.filter(({ code }) => code !== "HelmTestNotRun")];
   return {
     ...rendered,
@@ -141,6 +186,29 @@ export function judge(unit: CheckedUnit, policy: Policy): PathReport {
     findings,
     needs: withoutRepeats([...unit.needs, ...listClusterNeeds(revisions)]),
     notChecked: [...unit.notChecked, ...listUnchecked(revisions, found, policy)],
-    ...decide(unit, findings, policy),
+    ...decide(unit, { ...rendered, findings }, policy),
   };
+}
+
+/** Whether an upgrade was not rehearsed to its end, so that its removals are unknown. */
+function isIncomplete({ unit: { findings, rehearsal }, reason }: Assessment): boolean {
+  const wasRefused = rehearsal?.baseline !== undefined && !rehearsal.inventories;
+  return reason !== undefined || findings.length > 0 || wasRefused;
+}
+
+/** Returns a report for each unit. */
+export function judge(units: readonly CheckedUnit[], policy: Policy): PathReport[] {
+  const assessments = units.map((unit) => assess(unit, policy));
+  const allowed = new Allowances(policy.allowances, assessments);
+  const reports = assessments.map((assessment) => report(assessment, allowed, policy));
+  if (assessments.some(isIncomplete)) return reports;
+
+  // These belong to no unit, so the first one carries them.
+  const [first, ...others] = reports;
+  const unused = allowed.listUnused().map((message): FileFinding => {
+    const finding = createFinding("UnusedAllowance", { kind: "", name: "" }, message, { file: first.path });
+    return { ...finding, severity: "warning" };
+  });
+  const fails = unused.length > 0 && first.verdict === "passed" && policy.failsOn("UnusedAllowance");
+  return [{ ...first, findings: [...first.findings, ...unused], verdict: fails ? "failed" : first.verdict }, ...others];
 }

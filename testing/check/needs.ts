@@ -75,7 +75,7 @@ function namesIn(item: DefinedObject, revision: RenderedRevision): NamedNeed[] {
 const listNamed = (revision: RenderedRevision): NamedNeed[] =>
   revision.objects.flatMap((item) => unlessThrows(() => namesIn(item, revision)) ?? []);
 
-const mentions = ({ object }: DefinedObject, name: string): boolean =>
+export const mentions = ({ object }: DefinedObject, name: string): boolean =>
   JSON.stringify(object.spec ?? {}).includes(JSON.stringify(name));
 
 /** An operator usually names a Secret after its own object, or as that object says. */

@@ -2,16 +2,25 @@
 import { JOBS, PODS, REPLICA_SETS } from "../../client/api.js";
 import { inEnglish, type Phrase, verbatim } from "../../client/explanations/phrase.js";
 import { type Cluster, clusterInspectors } from "../../cluster/cluster.js";
+import type { CheckOptions } from "../../cluster/methods/check.js";
 import { collectFindings } from "../../diagnosis/check/index.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import { completeFinding } from "../../diagnosis/evidence/log-excerpt.js";
 import { type Finding, keyOfObject, type RawFinding } from "../../diagnosis/findings/finding.js";
 import { createLocator, findMentioned } from "./findings.js";
 import { GeneratedNames } from "./generated-names.js";
+import { takeInventory } from "./inventory.js";
 import { indexOf } from "./needs.js";
 import { causeOf, withoutCommands } from "./phrases.js";
 import type { StandIns } from "./stand-ins.js";
-import type { FileFinding, ObservedFinding, PathCheckOptions, RenderedRevision, StepOutcome } from "./types.js";
+import type {
+  FileFinding,
+  Inventory,
+  ObservedFinding,
+  PathCheckOptions,
+  RenderedRevision,
+  StepOutcome,
+} from "./types.js";
 
 /** Source: the error of the API server's webhook client. */
 const UNREACHABLE_WEBHOOK = /failed calling webhook "([^"]*)".*network is unreachable/;
@@ -26,6 +35,12 @@ function wordFinding(context: CheckContext, raw: RawFinding): Finding {
   const finding = completeFinding(context, raw, translate);
   const message = finding.message.split("\n").filter(Boolean).join("\n");
   return finding.fix ? { ...finding, message } : { ...finding, message, hasFix: false, steps: undefined };
+}
+
+async function inspect(cluster: Cluster, options: CheckOptions): Promise<CheckContext> {
+  const inspector = clusterInspectors.get(cluster);
+  if (!inspector) throw new Error("a rehearsal's cluster must run in this thread");
+  return { ...(await inspector(options)), caller: "cli" };
 }
 
 export class Observer {
@@ -52,9 +67,7 @@ export class Observer {
   /** Waits for rollouts, unless something was refused. */
   async observe(cluster: Cluster, refused: readonly FileFinding[]): Promise<StepOutcome> {
     const { timeoutMs, minUptimeMs } = refused.length > 0 ? { timeoutMs: 0, minUptimeMs: 0 } : this.options;
-    const inspect = clusterInspectors.get(cluster);
-    if (!inspect) throw new Error("a rehearsal's cluster must run in this thread");
-    const context: CheckContext = { ...(await inspect({ timeoutMs, minUptimeMs })), caller: "cli" };
+    const context = await inspect(cluster, { timeoutMs, minUptimeMs });
     const collected = await collectFindings(context, wordLeniently, undefined, timeoutMs > 0 ? minUptimeMs : 0);
 
     const refusals = refused.map((finding) => ({ finding, key: this.keyOf(finding, verbatim(finding.message)) }));
@@ -69,6 +82,10 @@ export class Observer {
     };
   }
 
+  async takeInventory(cluster: Cluster): Promise<Inventory> {
+    return takeInventory(await inspect(cluster, { timeoutMs: 0 }), this.revisions, this.standIns.has);
+  }
+
   private describe(context: CheckContext, raw: RawFinding): ObservedFinding {
     const { object, subject, refusedFields } = raw;
     const finding = wordFinding(context, raw);
@@ -80,6 +97,7 @@ export class Observer {
       subject,
       isSubjectInvented: subject !== undefined && this.standIns.wasInvented(subject),
       refusedFields,
+      claims: raw.concerns?.filter(({ kind }) => kind === "PersistentVolumeClaim"),
     };
   }
 

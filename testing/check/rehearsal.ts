@@ -12,7 +12,7 @@ import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/options/l
 import { isHelmTest } from "../../diagnosis/objects/workloads.js";
 import { raiseVersion } from "./chart.js";
 import { createFinding } from "./findings.js";
-import { type Installer, install, listReplaced, runHelm } from "./install.js";
+import { type Installer, install, listReplaced, runHelm, uninstall } from "./install.js";
 import { isCustom, listForeignObjects, nameOf } from "./needs.js";
 import { planNodePools } from "./nodes.js";
 import { Observer } from "./observer.js";
@@ -100,33 +100,56 @@ async function installOld({ installer, observer }: Stage, old: RenderedRevision)
   return { ...installed, observations: [...installed.observations, ...tested.refusals, ...tested.observations] };
 }
 
+type RehearsedSteps = Pick<Rehearsal, "steps" | "inventories">;
+
+async function runUninstall({ installer, observer, onStep }: Stage, old: RenderedRevision): Promise<RehearsedSteps> {
+  const step = { type: "uninstall" } as const;
+  onStep(describeStep(step));
+  const before = await observer.takeInventory(installer.cluster);
+  const outcome = await observer.observe(installer.cluster, await uninstall(installer, old));
+  if (outcome.refusals.length > 0) return { steps: [{ step, ...outcome, unmetNeeds: [] }] };
+  const after = await observer.takeInventory(installer.cluster);
+  // What has stayed behind is no application any more, so only the inventories say anything about it.
+  return { steps: [{ step, ...outcome, observations: [], unmetNeeds: [] }], inventories: { before, after } };
+}
+
 async function runSteps(
   { installer, observer, onStep }: Stage,
   current: RenderedRevision,
   old: RenderedRevision | undefined,
-): Promise<StepRecord[]> {
-  const records: StepRecord[] = [];
+): Promise<RehearsedSteps> {
+  const steps: StepRecord[] = [];
+  const isStopped = (): boolean =>
+    steps.some(({ refusals, unreachableWebhook }) => refusals.length > 0 || unreachableWebhook);
   async function run(step: Step, act: () => Promise<FileFinding[]>): Promise<void> {
-    const last = records.at(-1);
-    if (last?.refusals.length || last?.unreachableWebhook) return;
+    if (isStopped()) return;
     onStep(describeStep(step));
     const refusals = await act();
-    records.push({ step, ...(await observer.observe(installer.cluster, refusals)) });
+    steps.push({ step, ...(await observer.observe(installer.cluster, refusals)) });
   }
 
+  const before = old && (await observer.takeInventory(installer.cluster));
   await run({ type: old ? "upgrade" : "install" }, () => install(installer, current, old));
+  const inventories =
+    before && !isStopped() ? { before, after: await observer.takeInventory(installer.cluster) } : undefined;
   if (current.chart) {
     const version = await raiseVersion(current.chart);
     await run({ type: "self-upgrade", version }, () => install(installer, current));
   }
   if (old || current.chart) await run({ type: "restart" }, () => restartPods(installer.cluster));
   if (hasTests(current)) await run({ type: "test" }, () => runTests(installer, current));
-  return records;
+  return { steps, inventories };
 }
 
 export async function rehearse(
   { scratch, options }: PathRun,
-  { path, current, old }: RenderedUnit & { readonly current: RenderedRevision },
+  {
+    path,
+    current,
+    old,
+    deletedFolders,
+    movedObjects = new Map(),
+  }: RenderedUnit & { readonly current: RenderedRevision },
 ): Promise<Rehearsal> {
   const revisions = old ? [current, old] : [current];
   const standIns = new StandIns();
@@ -138,17 +161,18 @@ export async function rehearse(
   const observer = new Observer(revisions, standIns, options, path);
   observer.watch(cluster);
   const stage: Stage = {
-    installer: { cluster, standIns, scratch, timeoutMs: options.timeoutMs, file: path },
+    installer: { cluster, standIns, scratch, timeoutMs: options.timeoutMs, file: path, movedObjects },
     observer,
     onStep: (name) => options.onProgress(`${path}: ${name} …`),
   };
   if (old) stage.onStep(`installing ${options.against}`);
   const baseline = old && (await installOld(stage, old));
-  const steps = baseline?.refusals.length ? [] : await runSteps(stage, current, old);
+  if (baseline?.refusals.length) return { baseline, steps: [], replaced: [], withoutSchema: [] };
+  const progress = old && deletedFolders ? await runUninstall(stage, old) : await runSteps(stage, current, old);
   return {
+    ...progress,
     baseline,
     replaced: old ? listReplaced(current, old).map((item) => nameOf(item, old)) : [],
-    steps,
     withoutSchema: current.objects.filter((item) => isCustom(item) && standIns.hasCrdFor(item)),
   };
 }

@@ -4,11 +4,13 @@ import { existsSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { buffer } from "node:stream/consumers";
 import { getRelease } from "../../api/kinds/releases/index.js";
+import { placeOf, REMOVAL_TRAILER, type RemovalAllowance } from "./allowances.js";
 import { renderChart } from "./chart.js";
 import { invalidManifest } from "./findings.js";
 import { renderKustomization } from "./kustomization.js";
 import { fillInValues, normalize, readManifestFiles } from "./manifests.js";
-import { findRepository, isBelow, RevisionTree, readCommit, readFolders, shown } from "./trees.js";
+import { pairRenames, type RenameCandidate } from "./moves.js";
+import { findRepository, isBelow, RevisionTree, readCommit, readFolders, readTrailers, shown } from "./trees.js";
 import {
   type CheckUnit,
   type DefinedObject,
@@ -20,12 +22,19 @@ import {
   type RenderedUnit,
   type RenderNotes,
 } from "./types.js";
-import { findUnits } from "./units.js";
+import { findUnits, readChartName } from "./units.js";
 
 /** What the old revision can borrow from the new one. */
 interface Successor {
   readonly tree: RevisionTree;
   readonly chart: RenderedChart | undefined;
+  readonly path: string;
+}
+
+export interface RenderedPath {
+  readonly units: readonly RenderedUnit[];
+  /** Those of the commits since the old revision. */
+  readonly trailers: readonly RemovalAllowance[];
 }
 
 const STANDARD_INPUT = "-";
@@ -54,7 +63,7 @@ async function renderRevision(
   const place = { scratch, target: path.join(scratch, `copy-${randomUUID().slice(0, 8)}`), notes };
   if (unit.type === "chart") {
     const kubernetes = getRelease(cluster.kubernetesVersion, cluster.featureGates);
-    const rendering = { ...place, options, kubernetes, successor: successor?.chart };
+    const rendering = { ...place, options, kubernetes, successor: successor?.chart, successorPath: successor?.path };
     const { objects, chart } = await renderChart(tree, unit.path, rendering);
     return { namespace, chart, objects: objects.map(normalize) };
   }
@@ -65,55 +74,139 @@ async function renderRevision(
   return { namespace, objects: objects.map((item) => normalize(fillInValues(item, notes))) };
 }
 
-/** Returns undefined if the unit is new. */
+/** Throws a `NoVerdictError` if it cannot be rendered. Returns undefined if it has no objects. */
 async function renderOld(
   run: PathRun,
   tree: RevisionTree,
   unit: CheckUnit,
-  successor: Successor,
+  successor?: Successor,
 ): Promise<RenderedRevision | undefined> {
-  // Manifests that become a kustomization keep their objects, whereas Helm does not adopt them.
-  const former = (await findUnits(tree, unit.path)).find(
-    (other) => other.path === unit.path && (other.type === "chart") === (unit.type === "chart"),
-  );
-  if (!former) return undefined;
   try {
     const notes = emptyNotes();
-    const old = await renderRevision(run, tree, former, notes, successor);
+    const old = await renderRevision(run, tree, unit, notes, successor);
     const [problem] = notes.findings;
-    if (problem) throw new RenderError(`${problem.file}: ${problem.message}`, problem.file);
+    // Of files that are deleted, those that can be read say enough.
+    if (problem && successor) throw new RenderError(`${problem.file}: ${problem.message}`, problem.file);
     return old.objects.length > 0 ? old : undefined;
   } catch (error) {
     if (!(error instanceof NoVerdictError || error instanceof RenderError)) throw error;
-    throw new NoVerdictError(
-      `${run.options.against} does not install: ${error.message}\nTo check only the new revision, leave --against out`,
-    );
+    const advice = successor ? "\nTo check only the new revision, leave --against out" : "";
+    throw new NoVerdictError(`${run.options.against} does not install: ${error.message}${advice}`);
   }
 }
 
-async function renderUnit(
-  run: PathRun,
-  tree: RevisionTree,
-  unit: CheckUnit,
-  oldTree: RevisionTree | undefined,
-): Promise<RenderedUnit> {
-  const notes = emptyNotes();
-  const base = { ...notes, type: unit.type, path: unit.path === STANDARD_INPUT ? unit.path : shown(unit.path) };
-  run.options.onProgress(`${base.path}: rendering …`);
+const describeUnit = ({ type, path: file }: CheckUnit): RenderedUnit => ({
+  ...emptyNotes(),
+  type,
+  path: file === STANDARD_INPUT ? file : shown(file),
+  absolutePath: path.resolve(file),
+});
+
+async function renderCurrent(run: PathRun, tree: RevisionTree, unit: CheckUnit): Promise<RenderedUnit> {
+  const rendered = describeUnit(unit);
+  run.options.onProgress(`${rendered.path}: rendering …`);
   try {
-    const current = await renderRevision(run, tree, unit, notes);
-    const old = oldTree && (await renderOld(run, oldTree, unit, { tree, chart: current.chart }));
-    return { ...base, current, old };
+    return { ...rendered, current: await renderRevision(run, tree, unit, rendered) };
   } catch (error) {
-    if (error instanceof NoVerdictError) return { ...base, reason: error.message };
+    if (error instanceof NoVerdictError) return { ...rendered, reason: error.message };
     if (!(error instanceof RenderError)) throw error;
-    notes.findings.push(invalidManifest(error.message, error));
-    return base;
+    rendered.findings.push(invalidManifest(error.message, error));
+    return rendered;
   } finally {
     for (const link of tree.skippedLinks)
       if (isBelow(link, unit.path))
-        notes.notChecked.push({ what: "a link that leads outside the repository, or nowhere", file: shown(link) });
+        rendered.notChecked.push({ what: "a link that leads outside the repository, or nowhere", file: shown(link) });
   }
+}
+
+/** Gives a unit its old revision, or the reason why that cannot be rendered. */
+async function withOld(unit: RenderedUnit, render: () => Promise<RenderedRevision | undefined>): Promise<RenderedUnit> {
+  try {
+    return { ...unit, old: await render() };
+  } catch (error) {
+    if (!(error instanceof NoVerdictError)) throw error;
+    return { ...unit, reason: error.message };
+  }
+}
+
+/** Manifests that become a kustomization keep their objects, whereas Helm does not adopt them. */
+async function findCounterpart(
+  tree: RevisionTree,
+  file: string,
+  type: CheckUnit["type"],
+): Promise<CheckUnit | undefined> {
+  const units = await findUnits(tree, file);
+  return units.find((other) => other.path === file && (other.type === "chart") === (type === "chart"));
+}
+
+/** A folder that has lost all its units counts as deleted, because Git leaves the files that it ignores. */
+function listDeletedFolders(folder: string, root: string, units: readonly RenderedUnit[]): string[] {
+  const parent = path.dirname(folder);
+  const isDeleted =
+    folder !== root && isBelow(parent, root) && !units.some((unit) => isBelow(unit.absolutePath, parent));
+  return isDeleted ? [folder, ...listDeletedFolders(parent, root, units)] : [folder];
+}
+
+/** A unit of the old revision that is no longer at its path. */
+interface Vanished extends RenameCandidate {
+  readonly unit: CheckUnit;
+  readonly rendered: RenderedUnit;
+}
+
+async function renderVanished(
+  run: PathRun,
+  oldTree: RevisionTree,
+  unit: CheckUnit,
+  deletedFolders: readonly string[],
+): Promise<Vanished> {
+  const current = { objects: [], namespace: run.options.namespace ?? "default" };
+  const deleted = { ...describeUnit(unit), current, deletedFolders };
+  const rendered = await withOld(deleted, () => renderOld(run, oldTree, unit));
+  const chartName = await readChartName(oldTree, unit);
+  return { unit, rendered, path: unit.path, chartName, revision: rendered.old };
+}
+
+/** Finds the old revision of each unit, and adds the units that only the old revision has below `root`. */
+async function addOldRevisions(
+  run: PathRun,
+  { tree, oldTree }: { readonly tree: RevisionTree; readonly oldTree: RevisionTree },
+  root: string,
+  units: readonly RenderedUnit[],
+): Promise<RenderedUnit[]> {
+  const vanished: Vanished[] = [];
+  for (const unit of await findUnits(oldTree, root)) {
+    const counterpart = await findCounterpart(tree, unit.path, unit.type);
+    const isEmptied =
+      counterpart?.type === "manifests" && !units.some(({ absolutePath }) => absolutePath === unit.path);
+    if (counterpart && !isEmptied) continue;
+    vanished.push(await renderVanished(run, oldTree, unit, listDeletedFolders(unit.path, root, units)));
+  }
+
+  const formerUnits = new Map<RenderedUnit, CheckUnit>();
+  const newcomers: (RenameCandidate & { readonly unit: RenderedUnit })[] = [];
+  for (const unit of units) {
+    const { absolutePath, type, current } = unit;
+    const former = await findCounterpart(oldTree, absolutePath, type);
+    const chartName = await readChartName(tree, { type, path: absolutePath });
+    if (former) formerUnits.set(unit, former);
+    else newcomers.push({ unit, path: absolutePath, chartName, revision: current });
+  }
+  const renames = pairRenames(vanished, newcomers);
+  for (const [from, to] of renames) formerUnits.set(to.unit, from.unit);
+
+  const paired: RenderedUnit[] = [];
+  for (const unit of units) {
+    const former = formerUnits.get(unit);
+    if (!former || !unit.current) {
+      paired.push(unit);
+      continue;
+    }
+    const formerPath = former.path === unit.absolutePath ? undefined : shown(former.path);
+    const successor = { tree, chart: unit.current.chart, path: unit.absolutePath };
+    paired.push(await withOld({ ...unit, formerPath }, () => renderOld(run, oldTree, former, successor)));
+  }
+  const deleted = vanished.filter((each) => !renames.has(each)).map(({ rendered }) => rendered);
+  return [...paired, ...deleted.filter(({ old, reason }) => old || reason)];
 }
 
 async function openOldTree(scratch: string, against: string, root: string, boundary: string): Promise<RevisionTree> {
@@ -129,34 +222,52 @@ async function openOldTree(scratch: string, against: string, root: string, bound
 }
 
 /** Other YAML files often lie beside charts and kustomizations. */
-const hasNoManifests = ({ type, current, old, findings }: RenderedUnit): boolean =>
-  type === "manifests" && current?.objects.length === 0 && !old && findings.length === 0;
+const hasNoManifests = ({ type, current, findings }: RenderedUnit): boolean =>
+  type === "manifests" && current?.objects.length === 0 && findings.length === 0;
 
-async function renderUnits(run: PathRun, given: string): Promise<RenderedUnit[]> {
+/** Leaves out the trailers that name another part of the repository, which another run may check. */
+async function readAllowances({ scratch, options: { against } }: PathRun, root: string): Promise<RemovalAllowance[]> {
+  const repository = findRepository(root);
+  if (against === undefined || existsSync(against) || !repository) return [];
+  const names = await readTrailers(scratch, repository, against, REMOVAL_TRAILER);
+  const allowances = names.map((name) => ({ name, source: "trailer", base: repository }) as const);
+  return allowances.filter((allowance) => {
+    const place = placeOf(allowance);
+    return place === undefined || isBelow(place, root) || isBelow(root, place);
+  });
+}
+
+async function renderUnits(run: PathRun, given: string): Promise<RenderedPath> {
   const isInput = given === STANDARD_INPUT;
   if (!isInput && !existsSync(given)) throw new NoVerdictError("there is no such file or folder");
   const root = isInput ? process.cwd() : realpathSync(given);
-  const boundary = findRepository(root) ?? (isBelow(root, process.cwd()) ? process.cwd() : path.dirname(root));
+  const repository = findRepository(root);
+  const boundary = repository ?? (isBelow(root, process.cwd()) ? process.cwd() : path.dirname(root));
   const tree = new RevisionTree(readFolders(), boundary);
-  const units: CheckUnit[] = isInput
+  const found: CheckUnit[] = isInput
     ? [{ type: "manifests", path: given, files: [given] }]
     : await findUnits(tree, root);
-  if (units.length === 0)
-    throw new NoVerdictError("there is nothing to check. Name a chart, a kustomization or manifests");
-
   const { against } = run.options;
   const oldTree = against === undefined ? undefined : await openOldTree(run.scratch, against, root, boundary);
+
   const rendered: RenderedUnit[] = [];
-  for (const unit of units) rendered.push(await renderUnit(run, tree, unit, oldTree));
-  return rendered.length > 1 ? rendered.filter((unit) => !hasNoManifests(unit)) : rendered;
+  for (const unit of found) rendered.push(await renderCurrent(run, tree, unit));
+  const present = rendered.filter((unit) => !hasNoManifests(unit));
+  const paired = oldTree ? await addOldRevisions(run, { tree, oldTree }, root, present) : present;
+  // A report of files without objects says why each was left out.
+  const units = paired.length > 0 ? paired : rendered;
+  if (units.length === 0)
+    throw new NoVerdictError("there is nothing to check. Name a chart, a kustomization or manifests");
+  return { units: units.map((unit) => ({ ...unit, repository })), trailers: await readAllowances(run, root) };
 }
 
 /** A path that cannot be read gives one unit, with the reason. */
-export async function renderPath(run: PathRun, given: string): Promise<RenderedUnit[]> {
+export async function renderPath(run: PathRun, given: string): Promise<RenderedPath> {
   try {
     return await renderUnits(run, given);
   } catch (error) {
     if (!(error instanceof NoVerdictError)) throw error;
-    return [{ ...emptyNotes(), type: "manifests", path: given, reason: error.message }];
+    const unit = describeUnit({ type: "manifests", path: given, files: [] });
+    return { units: [{ ...unit, path: given, reason: error.message }], trailers: [] };
   }
 }

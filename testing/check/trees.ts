@@ -81,6 +81,21 @@ export async function readCommit(scratch: string, repository: string, revision: 
   };
 }
 
+/** Lists the values of a trailer in the commits that HEAD has and `revision` lacks. */
+export async function readTrailers(
+  scratch: string,
+  repository: string,
+  revision: string,
+  key: string,
+): Promise<string[]> {
+  // Unlike `git log`, this runs no program to verify signatures.
+  const format = ["--no-commit-header", `--format=%(trailers:key=${key},valueonly,unfold)`];
+  const range = ["--end-of-options", "HEAD", `^${revision}^{commit}`, "--"];
+  const { output } = await runProgram(scratch, ["git", "-C", repository, "rev-list", ...format, ...range]);
+  const lines = output.toString().split("\n");
+  return lines.map((line) => line.trim()).filter(Boolean);
+}
+
 /** Follows only the links that stay inside `boundary`, because a stranger's link could put any file into a report. */
 export class RevisionTree {
   /** The links that lead outside, or nowhere. */

@@ -6,6 +6,8 @@ import type { Finding } from "../../diagnosis/findings/finding.js";
 export interface PathCheckOptions {
   /** A Git revision, or a folder with the old version of the path. */
   readonly against?: string | undefined;
+  /** Names of the objects and folders whose removal is intended. */
+  readonly allowRemoval?: readonly string[] | undefined;
   readonly namespace?: string | undefined;
   readonly release?: string | undefined;
   readonly valuesFiles: readonly string[];
@@ -99,6 +101,15 @@ export interface RenderedUnit extends RenderNotes {
   readonly type: CheckUnit["type"];
   /** As reports show it. */
   readonly path: string;
+  readonly absolutePath: string;
+  /** The root of its Git repository. */
+  readonly repository?: string | undefined;
+  /** Where the old revision had it, if that was elsewhere. */
+  readonly formerPath?: string | undefined;
+  /** Set if only the old revision has the unit. It lists the absolute paths of the unit and of its deleted ancestors. */
+  readonly deletedFolders?: readonly string[];
+  /** Maps the keys of the objects that another unit has taken over to that unit's path. */
+  readonly movedObjects?: ReadonlyMap<string, string>;
   /** Undefined if it cannot be rendered. */
   readonly current?: RenderedRevision | undefined;
   /** Undefined without `against`, and if the unit is new. */
@@ -108,7 +119,7 @@ export interface RenderedUnit extends RenderNotes {
 }
 
 export type Step =
-  | { readonly type: "install" | "upgrade" | "restart" | "test" }
+  | { readonly type: "install" | "upgrade" | "uninstall" | "restart" | "test" }
   | { readonly type: "self-upgrade"; readonly version: string };
 
 /** A finding as the rehearsal has seen it. The judge decides by the fields, and never by the finding's words. */
@@ -123,6 +134,8 @@ export interface ObservedFinding {
   /** Set if mockube has invented a value of the subject, in either revision. */
   readonly isSubjectInvented?: boolean;
   readonly refusedFields?: readonly string[] | undefined;
+  /** The claims whose data it concerns. */
+  readonly claims?: readonly NamedObject[] | undefined;
 }
 
 /** What a step has left behind. */
@@ -141,6 +154,47 @@ export interface StepRecord extends StepOutcome {
   readonly step: Step;
 }
 
+/** A workload that names a claim. */
+export interface ClaimUser extends NamedObject {
+  /** Set for a Job, and for a pod that is meant to end. */
+  readonly isTransient?: boolean;
+}
+
+export interface StockedClaim {
+  /** Identifies the files of its volume. Undefined if it is not bound. */
+  readonly disk?: string | undefined;
+  readonly users: readonly ClaimUser[];
+  /** Set if a StatefulSet has created it. */
+  readonly template?: { readonly name: string; readonly set: NamedObject; readonly ordinal: number } | undefined;
+  /** Set if it ends with its pod. */
+  readonly isEphemeral?: boolean;
+  /** Set if it asks Helm, Flux or Argo CD not to delete it. */
+  readonly isProtected?: boolean;
+}
+
+/** An object of the rehearsal's cluster, at one moment. */
+export interface StockedObject {
+  readonly object: NamedObject;
+  readonly uid: string;
+  /** Changes with anything that a manifest can set. */
+  readonly digest: string;
+  readonly silencedCodes: readonly string[];
+  readonly claim?: StockedClaim;
+  readonly volume?: { readonly disk: string; readonly erasesWhenReleased: boolean; readonly isDoomed: boolean };
+  /** For a StatefulSet, its claim templates and the ordinals of its pods. `end` is the first that it lacks. */
+  readonly replicas?: { readonly templates: readonly string[]; readonly start: number; readonly end: number };
+}
+
+/** What the cluster has, apart from stand-ins and the objects that are being deleted. Both maps use `keyOfObject`. */
+export interface Inventory {
+  readonly objects: ReadonlyMap<string, StockedObject>;
+  /** For a claim, the workloads that have taken the place of those that ran on it. */
+  readonly successors: ReadonlyMap<string, readonly { readonly workload: NamedObject; readonly isCertain: boolean }[]>;
+}
+
+/** `replaced` means that it was deleted, and that another object has its name. */
+export type ObjectFate = "kept" | "changed" | "replaced" | "deleted";
+
 /** The result of the second step. */
 export interface Rehearsal {
   /** The installation of the old revision, with its tests. */
@@ -149,6 +203,8 @@ export interface Rehearsal {
   readonly replaced: readonly NamedObject[];
   /** Empty if the old revision was refused. Nothing follows a step that was refused. */
   readonly steps: readonly StepRecord[];
+  /** From before and after the upgrade, unless that was refused. */
+  readonly inventories?: { readonly before: Inventory; readonly after: Inventory } | undefined;
   /** The custom objects whose CRD is a stand-in. */
   readonly withoutSchema: readonly DefinedObject[];
 }
@@ -160,6 +216,10 @@ export interface PathReport extends RenderNotes {
   readonly steps: readonly string[];
   readonly objects: number;
   readonly workloads: number;
+  /** What the upgrade has done to each object of the old revision that it has not kept as it was. */
+  readonly changes: readonly (NamedObject & { readonly fate: ObjectFate })[];
+  /** The removals that were acknowledged, each with the flag or the trailer that did so. */
+  readonly allowedRemovals: readonly { readonly what: string; readonly by: string }[];
   readonly verdict: "passed" | "failed" | "none";
   /** Why there is no verdict, and what to do. */
   readonly reason?: string;

@@ -48,3 +48,13 @@ export async function findUnits(tree: RevisionTree, given: string): Promise<Chec
   const manifests: CheckUnit[] = loose.length > 0 ? [{ type: "manifests", path: root, files: loose }] : [];
   return [...(await findCharts(tree, all)), ...units, ...manifests];
 }
+
+/** Returns undefined for a unit that is no chart. */
+export async function readChartName(
+  tree: RevisionTree,
+  unit: Pick<CheckUnit, "type" | "path">,
+): Promise<string | undefined> {
+  if (unit.type !== "chart") return undefined;
+  const [content] = await tree.read([path.join(unit.path, "Chart.yaml")]);
+  return String((await parseChartFile(content)).name);
+}

@@ -1,8 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { type CheckedUnit, judge } from "../../../testing/check/judge.js";
+import { type CheckedUnit, judge as judgeAll, type Policy } from "../../../testing/check/judge.js";
 import type { ObservedFinding, PathReport } from "../../../testing/check/types.js";
 import { deployment, manifest } from "../../diagnosis/support.js";
 import { outcome, POLICY, revision, seen, step, upgraded } from "./records.js";
+
+const judge = (unit: CheckedUnit, policy: Policy): PathReport => judgeAll([unit], policy)[0];
 
 const summarize = ({ verdict, findings }: PathReport): string =>
   [verdict, ...findings.map(({ severity, code }) => `${severity} ${code}`)].join(", ");

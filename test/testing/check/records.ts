@@ -1,4 +1,5 @@
 /** Builds the input of the judge without a cluster. */
+import path from "node:path";
 import { KINDS } from "../../../api/kinds/registry.js";
 import type { CheckedUnit, Policy } from "../../../testing/check/judge.js";
 import type {
@@ -11,7 +12,14 @@ import type {
 } from "../../../testing/check/types.js";
 import { deployment } from "../../diagnosis/support.js";
 
-export const POLICY: Policy = { against: "main", failsOn: () => false, valuesFiles: [], helmFlags: [], kinds: KINDS };
+export const POLICY: Policy = {
+  against: "main",
+  failsOn: () => false,
+  valuesFiles: [],
+  helmFlags: [],
+  kinds: KINDS,
+  allowances: [],
+};
 
 export const revision = (...objects: readonly object[]): RenderedRevision => ({
   namespace: "default",
@@ -47,6 +55,7 @@ export const step = (type: Step["type"], ...args: Parameters<typeof outcome>): S
 export const upgraded = (steps: readonly StepRecord[], baseline = outcome()): CheckedUnit => ({
   type: "manifests",
   path: "app",
+  absolutePath: path.resolve("/repository/app"),
   findings: [],
   needs: [],
   notChecked: [],
