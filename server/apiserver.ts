@@ -94,7 +94,10 @@ export type HttpOptions = Pick<
   | "maxManifestBytes"
   | "onInternalError"
 > &
-  Pick<NonResourceOptions, "address" | "isReady" | "flags" | "recorder" | "control" | "extraMetrics">;
+  Pick<
+    NonResourceOptions,
+    "address" | "isReady" | "flags" | "recorder" | "control" | "extraMetrics" | "hasLeanOpenApi"
+  >;
 
 /**
  * An API server over a store: its kinds, its admission, and its own background work. It does not know the controllers.

@@ -55,6 +55,8 @@ export interface NonResourceOptions {
   /** Returns extra metrics in Prometheus text format, which are appended to /metrics. */
   readonly extraMetrics?: () => string;
   readonly serverMetrics: ServerMetrics;
+  /** Whether the v3 documents have only what kubectl and Helm need for installing. */
+  readonly hasLeanOpenApi?: boolean | undefined;
 }
 
 /** Creates a server's handler for non-resource paths. */
@@ -62,7 +64,7 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
   const { services } = options;
   const { release } = services.kinds;
   const startedAt = services.now();
-  const openapi = openApiHandler(services.kinds, options.aggregator);
+  const openapi = openApiHandler(services.kinds, options.aggregator, options.hasLeanOpenApi);
   const pprof = pprofHandler(options.recorder);
   const health = new ServerHealth(options.isReady, startedAt);
   const pages = new ZPages({

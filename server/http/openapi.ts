@@ -52,6 +52,7 @@ class ServerOpenApiCache {
 export function openApiHandler(
   kinds: KindCatalogue,
   aggregator?: Pick<Aggregator, "openApiDocuments" | "serve">,
+  isLean = false,
 ): NonResourceHandler {
   const cache = new ServerOpenApiCache();
   return async (call) => {
@@ -74,7 +75,7 @@ export function openApiHandler(
     // A local document takes precedence over an aggregated API's document of the same name.
     const other = documents.v3(name) ? undefined : aggregated.find(({ urls }) => urls.has(name));
     if (other) return aggregator?.serve(other.group, other.version, call);
-    serveV3(documents, name, call);
+    serveV3(documents, name, call, isLean);
   };
 }
 

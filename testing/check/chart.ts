@@ -10,6 +10,7 @@ import { decodeText } from "../../api/kinds/text.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { commandLine } from "../../client/explanations/commands.js";
 import { readableEntries } from "../../host/files/readable-entries.js";
+import { createHelmIgnoreFilter } from "./helm-ignore.js";
 import { parseYaml, readRendered } from "./manifests.js";
 import { runProgram } from "./programs.js";
 import { isBelow, type RevisionTree, shown } from "./trees.js";
@@ -63,7 +64,9 @@ const findVendored = (folder: string, name: string): string | undefined =>
 
 /** A dependency in the same repository needs no download, so it is taken from the same revision. */
 async function copyChart(tree: RevisionTree, source: string, target: string, depth = 0): Promise<void> {
-  await tree.copy(source, target);
+  const ignoreFile = path.join(source, ".helmignore");
+  const [rules] = (await tree.typeOf(ignoreFile)) === "file" ? await tree.read([ignoreFile]) : [];
+  await tree.copy(source, target, rules && createHelmIgnoreFilter(source, decodeText(rules)));
   for (const { name, repository } of depth < MAX_DEPTH ? await dependenciesOf(target) : []) {
     if (!repository?.startsWith("file://") || !/^\w[\w.-]*$/.test(name) || findVendored(target, name)) continue;
     const folder = path.resolve(source, repository.slice("file://".length));

@@ -2,12 +2,12 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
-import { buffer } from "node:stream/consumers";
 import { getRelease } from "../../api/kinds/releases/index.js";
 import { placeOf, REMOVAL_TRAILER, type RemovalAllowance } from "./allowances.js";
 import { renderChart } from "./chart.js";
 import { invalidManifest } from "./findings.js";
 import { renderKustomization } from "./kustomization.js";
+import { assertFileSize, assertPodCount } from "./limits.js";
 import { fillInValues, normalize, readManifestFiles } from "./manifests.js";
 import { pairRenames, type RenameCandidate } from "./moves.js";
 import { findRepository, isBelow, RevisionTree, readCommit, readFolders, readTrailers, shown } from "./trees.js";
@@ -41,13 +41,24 @@ const STANDARD_INPUT = "-";
 
 const emptyNotes = (): RenderNotes => ({ findings: [], needs: [], notChecked: [] });
 
+async function readStandardInput(): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of process.stdin) {
+    chunks.push(chunk);
+    size += chunk.length;
+    assertFileSize("standard input", size);
+  }
+  return Buffer.concat(chunks);
+}
+
 async function readFiles(
   tree: RevisionTree,
   files: readonly string[],
   namespace: string,
   notes: RenderNotes,
 ): Promise<DefinedObject[]> {
-  const contents = files[0] === STANDARD_INPUT ? [await buffer(process.stdin)] : await tree.read(files);
+  const contents = files[0] === STANDARD_INPUT ? [await readStandardInput()] : await tree.read(files);
   const named = files.map((file, i) => [file, contents[i]] as const);
   return readManifestFiles(named, namespace, notes);
 }
@@ -65,13 +76,16 @@ async function renderRevision(
     const kubernetes = getRelease(cluster.kubernetesVersion, cluster.featureGates);
     const rendering = { ...place, options, kubernetes, successor: successor?.chart, successorPath: successor?.path };
     const { objects, chart } = await renderChart(tree, unit.path, rendering);
+    assertPodCount(objects);
     return { namespace, chart, objects: objects.map(normalize) };
   }
   const objects =
     unit.type === "manifests"
       ? await readFiles(tree, unit.files, namespace, notes)
       : await renderKustomization(tree, unit.path, { ...place, lender: successor?.tree });
-  return { namespace, objects: objects.map((item) => normalize(fillInValues(item, notes))) };
+  const filled = objects.map((item) => normalize(fillInValues(item, notes)));
+  assertPodCount(filled);
+  return { namespace, objects: filled };
 }
 
 /** Throws a `NoVerdictError` if it cannot be rendered. Returns undefined if it has no objects. */

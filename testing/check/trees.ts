@@ -6,10 +6,13 @@ import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from "
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import { assertFileSize } from "./limits.js";
 import { runProgram } from "./programs.js";
 import { NoVerdictError } from "./types.js";
 
 type EntryType = "file" | "folder" | "link";
+
+export type FileFilter = (file: string, isFolder: boolean) => boolean;
 
 interface TreeReader {
   typeOf(file: string): EntryType | undefined;
@@ -41,8 +44,11 @@ export function readFolders(locate = (file: string) => file): TreeReader {
     if (stats?.isDirectory()) return "folder";
     return stats?.isFile() ? "file" : undefined;
   }
-  const read = (file: string): Buffer =>
-    typeOf(file) === "link" ? readlinkSync(locate(file), "buffer") : readFileSync(locate(file));
+  function read(file: string): Buffer {
+    if (typeOf(file) === "link") return readlinkSync(locate(file), "buffer");
+    assertFileSize(shown(locate(file)), lstatSync(locate(file)).size);
+    return readFileSync(locate(file));
+  }
   return { typeOf, namesIn: (folder) => readdirSync(locate(folder)), read: async (files) => files.map(read) };
 }
 
@@ -68,7 +74,10 @@ export async function readCommit(scratch: string, repository: string, revision: 
     typeOf: (file) => entries.get(file)?.type,
     namesIn: (folder) => names.get(folder) ?? [],
     async read(files) {
-      const { output } = await git(["cat-file", "--batch"], files.map((file) => `${entries.get(file)?.id}\n`).join(""));
+      const ids = files.map((file) => `${entries.get(file)?.id}\n`).join("");
+      const sizes = (await git(["cat-file", "--batch-check=%(objectsize)"], ids)).output.toString().split("\n");
+      for (const [i, file] of files.entries()) assertFileSize(`${shown(file)} in ${revision}`, Number(sizes[i]));
+      const { output } = await git(["cat-file", "--batch"], ids);
       let offset = 0;
       return files.map((file) => {
         const start = output.indexOf("\n", offset) + 1;
@@ -130,19 +139,21 @@ export class RevisionTree {
     return isAllowed && (await this.typeOf(file)) !== undefined;
   }
 
-  /** Lists the files at or below a path. It does not enter the folders that `isLeftOut` selects. */
-  async listFiles(root: string, isLeftOut = (name: string): boolean => name === ".git"): Promise<string[]> {
+  /** Lists the files at or below a path. It skips the files and folders that `isLeftOut` selects. */
+  async listFiles(root: string, isLeftOut: FileFilter = () => false): Promise<string[]> {
     const files: string[] = [];
     const visit = async (file: string, ancestors: readonly string[]): Promise<void> => {
       const real = await this.resolve(file);
       if (!real || ancestors.includes(real)) return;
       const type = this.reader.typeOf(real);
-      if (type === "file" && files.push(file) > MAX_FILES)
+      if (file !== root && isLeftOut(file, type === "folder")) return;
+      if (type === "file") files.push(file);
+      if (files.length > MAX_FILES)
         throw new NoVerdictError(
           `${shown(root)} has more than ${MAX_FILES} files: name the folders with the manifests`,
         );
       for (const name of type === "folder" ? this.reader.namesIn(real).sort() : [])
-        if (name !== "node_modules" && !isLeftOut(name)) await visit(path.join(file, name), [...ancestors, real]);
+        if (name !== "node_modules" && name !== ".git") await visit(path.join(file, name), [...ancestors, real]);
     };
     await visit(root, []);
     return files;
@@ -153,8 +164,8 @@ export class RevisionTree {
   }
 
   /** Copies a file or a folder to `target`, with the contents of links. */
-  async copy(root: string, target: string): Promise<void> {
-    const files = await this.listFiles(root);
+  async copy(root: string, target: string, isLeftOut?: FileFilter): Promise<void> {
+    const files = await this.listFiles(root, isLeftOut);
     for (const [i, content] of (await this.read(files)).entries()) {
       const copy = path.join(target, path.relative(root, files[i]));
       await mkdir(path.dirname(copy), { recursive: true });

@@ -37,7 +37,7 @@ export async function findUnits(tree: RevisionTree, given: string): Promise<Chec
   if (await tree.typeOf(path.join(root, "Chart.yaml"))) return [{ type: "chart", path: root }];
   if (await readKustomization(tree, root)) return [{ type: "kustomization", path: root }];
 
-  const all = await tree.listFiles(root, (name) => name.startsWith("."));
+  const all = await tree.listFiles(root, (file) => path.basename(file).startsWith("."));
   const chartFolders = all.filter(isChart).map(path.dirname);
   const files = all.filter((file) => !chartFolders.some((folder) => isBelow(file, folder)));
   const folders = [...new Set(files.filter(isKustomization).map(path.dirname))];

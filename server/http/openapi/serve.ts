@@ -3,6 +3,7 @@ import { forEachYielding } from "../../cooperative-tasks.js";
 import { parseAccept } from "../accept.js";
 import type { NonResourceRequest } from "../non-resource-request.js";
 import type { OpenApiDocuments } from "./documents.js";
+import { toLeanDocument } from "./lean.js";
 import type { RenderedDocument } from "./rendered.js";
 
 interface OpenApiFormat {
@@ -94,8 +95,10 @@ export function serveV3(
   documents: OpenApiDocuments,
   name: string,
   { request, reply, query }: NonResourceRequest,
+  isLean = false,
 ): void {
-  const document = documents.v3(name);
+  const full = documents.v3(name);
+  const document = full && isLean ? toLeanDocument(full) : full;
   if (!document) {
     sendEmpty(reply, 404);
     return;

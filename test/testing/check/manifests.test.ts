@@ -51,6 +51,12 @@ describe("the manifests of a path", () => {
     expect(await read(content)).toEqual({ objects: [], errors: [], skipped: [what] });
   });
 
+  it("have the right line for each of thousands of errors", async () => {
+    const { errors } = await read(`${GOOD}a: b: c\n---\n`.repeat(4000));
+    expect(errors).toHaveLength(4000);
+    expect(errors.at(-1)).toMatch(/^yaml: line 19999: /);
+  });
+
   it("name the cause if a manifest has the wrong encoding", async () => {
     await expect(read(Buffer.from(`${GOOD}# caf\xe9\n`, "latin1"))).rejects.toThrow(/^line 4: this is not valid UTF-8/);
   });

@@ -1,7 +1,7 @@
 /** Rehearses upgrades with the real Helm and kubectl, and with the commands of docs/helm.md. */
 
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, truncateSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { FileFinding, PathReport } from "../../../testing/check/types.js";
@@ -189,6 +189,17 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a chart", ()
     });
     expect((await project.check("chart")).stdout).toMatch(/^error: chart\/values.schema.json: /);
     expect(await project.check("chart --skip-schema-validation --skip-crds")).toMatchObject({ code: 0 });
+  });
+
+  it("gives no verdict for a huge file, unless Helm ignores it", async () => {
+    const project = createProject({ ...chart(deployment()), "chart/disk.img": "" });
+    truncateSync(`${project.folder}/chart/disk.img`, 33 * 2 ** 20);
+    expect(await project.check("chart")).toMatchObject({
+      code: 2,
+      stdout: expect.stringContaining("chart/disk.img is larger than 32 MiB"),
+    });
+    project.write({ "chart/.helmignore": "*.img\n" });
+    expect((await project.check("chart")).code).toBe(0);
   });
 
   it("fails for a hook that never ends", async () => {
