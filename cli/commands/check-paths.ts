@@ -29,7 +29,7 @@ function validate(paths: readonly string[], { against, valuesFiles }: PathCheckR
       "standard input has no old revision: save both versions in files, or leave --against out",
       NO_VERDICT,
     );
-  if (against !== undefined && existsSync(against) && paths.length > 1)
+  if (against !== undefined && existsSync(against) && !existsSync(path.join(against, ".git")) && paths.length > 1)
     throw new UserError(`${against} can be the old version of only one path: check each path on its own`, NO_VERDICT);
 }
 

@@ -98,7 +98,7 @@ function refuseForeignFlags(command: Command): void {
 function addPathFlags(command: Command, helmFlags: string[]): Command {
   command
     .optionsGroup(WITH_PATH)
-    .option("--against <ref>", "install this Git revision or folder first, and upgrade it")
+    .option("--against <ref>", "install this Git revision, folder or packed chart first, and upgrade it")
     .option(
       "--allow-removal <name>",
       "accept the loss of an object or a folder, such as pvc/uploads; can be repeated",

@@ -10,6 +10,7 @@ import { decodeText } from "../../api/kinds/text.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { commandLine } from "../../client/explanations/commands.js";
 import { readableEntries } from "../../host/files/readable-entries.js";
+import { MAX_ARCHIVE_BYTES } from "./archive.js";
 import { createHelmIgnoreFilter } from "./helm-ignore.js";
 import { parseYaml, readRendered } from "./manifests.js";
 import { runProgram } from "./programs.js";
@@ -91,8 +92,6 @@ async function borrowDependencies(folder: string, lender: string): Promise<void>
 /** Matches a reference to another schema, and an escaped letter or `$`, which could hide one. */
 const OTHER_SCHEMA =
   /"\$\w*ref"\s*:\s*"[^#"]|"\$schema"\s*:\s*"(?!https?:\/\/json-schema\.org\/)|\\u00(24|[4-7])|\.tgz\0/i;
-/** Helm has the same limit for an unpacked chart. */
-const MAX_ARCHIVE_BYTES = 100 * 1024 * 1024;
 
 /** Helm would fetch such a schema, even from a port or a file of this machine. A tar archive has its files as plain text. */
 async function refersToOtherSchemas(folder: string): Promise<boolean> {

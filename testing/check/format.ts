@@ -21,7 +21,7 @@ function formatUnchecked({ notChecked }: PathReport): string[] {
 
 const section = (heading: string, lines: readonly string[]): string[] => (lines.length > 0 ? [heading, ...lines] : []);
 
-/** The last line begins with `verdict`. `cluster` describes where the path was checked. */
+/** `cluster` describes where the path was checked. */
 export function formatPathReport(report: PathReport, verdict: string, cluster: string, allNotes = false): string[] {
   const { path, steps, needs, objects, reason } = report;
   const findings = report.findings
@@ -44,6 +44,7 @@ export function formatPathReport(report: PathReport, verdict: string, cluster: s
     ...(reason
       ? [`${verdict}: ${path}: ${cause}`, ...advice.map((line) => `  ${line}`)]
       : [`${verdict}: ${path}: ${summary.join(", ")} (${cluster})`]),
+    ...(report.remark ? [`  ${report.remark}`] : []),
   ];
 }
 

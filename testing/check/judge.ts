@@ -159,6 +159,7 @@ function report(
   const inventories = unit.rehearsal?.inventories;
   const rendered = {
     path: unit.path,
+    remark: unit.remark,
     steps: listSteps(unit, policy),
     objects: 0,
     workloads: 0,

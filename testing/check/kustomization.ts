@@ -57,7 +57,7 @@ interface KustomizationRendering {
   readonly target: string;
   readonly notes: RenderNotes;
   /** The new revision, if this is the old one. It lends the files of generators, which Git often ignores. */
-  readonly lender?: RevisionTree | undefined;
+  readonly lender?: { readonly tree: RevisionTree; readonly path: string } | undefined;
 }
 
 const RENDER_YOURSELF = "Render it yourself, and pipe the result into mockube check -";
@@ -71,6 +71,13 @@ export async function renderKustomization(
   const copyOf = (file: string): string => path.join(target, path.relative(drive, file));
   const visited = new Set<string>();
 
+  async function borrow(file: string): Promise<void> {
+    if (!lender) return;
+    // A file inside the kustomization has moved with it.
+    const lent = isBelow(file, root) ? path.join(lender.path, path.relative(root, file)) : file;
+    if (await lender.tree.contains(lent)) await lender.tree.copy(lent, copyOf(file));
+  }
+
   /** Returns false for a generator that cannot be run. */
   async function copyEntry(folder: string, [field, name]: [string, string]): Promise<boolean> {
     if (REMOTE.test(name)) throw new NoVerdictError(`${name} would have to be downloaded. ${RENDER_YOURSELF}`);
@@ -78,7 +85,7 @@ export async function renderKustomization(
     if (!isBelow(path.resolve(copyOf(folder), name), target))
       throw new RenderError(`${name} leads outside the repository`, shown(folder));
     if (!(await tree.contains(file))) {
-      if (/^(envs?|files)$/i.test(field) && (await lender?.contains(file))) await lender?.copy(file, copyOf(file));
+      if (/^(envs?|files)$/i.test(field)) await borrow(file);
       return true;
     }
     if ((await tree.typeOf(file)) === "folder") return copyKustomization(file).then(() => true);

@@ -29,6 +29,8 @@ function listOwnKeys(revision: RenderedRevision | undefined): Set<string> {
 /** The share of the old objects that the new unit has too. A chart is its release, whatever it renders. */
 function likenessOf(from: RenameCandidate, to: RenameCandidate): number {
   if (from.chartName !== undefined || to.chartName !== undefined) return Number(from.chartName === to.chartName);
+  // Without its objects, only its name can show that it is the same. To take it for another would skip the upgrade.
+  if (!from.revision) return path.basename(from.path) === path.basename(to.path) ? MIN_LIKENESS : 0;
   const keys = listOwnKeys(from.revision);
   return keys.size === 0 ? 0 : keys.intersection(listOwnKeys(to.revision)).size / keys.size;
 }
@@ -67,7 +69,10 @@ function subtract(revision: RenderedRevision | undefined, other: RenderedRevisio
 }
 
 /** An object has moved if one unit has lost it, and another has gained it. Helm deletes what a chart loses in any case. */
-export function withMoves(units: readonly RenderedUnit[]): RenderedUnit[] {
+export function withMoves(all: readonly RenderedUnit[]): RenderedUnit[] {
+  // A unit that has moved from one checked path to another is not deleted.
+  const formerPaths = new Set(all.map(({ formerPath }) => formerPath));
+  const units = all.filter((unit) => !(unit.deletedFolders && formerPaths.has(unit.path)));
   const gains = new Map<string, string>();
   for (const { path: gainer, current, old, reason } of units)
     for (const key of reason ? [] : subtract(current, old)) gains.set(key, gainer);

@@ -1,16 +1,17 @@
 /** The first step: divides a path into units, and renders both revisions of each in a temporary folder. */
 import { randomUUID } from "node:crypto";
-import { existsSync, realpathSync, statSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { getRelease } from "../../api/kinds/releases/index.js";
-import { placeOf, REMOVAL_TRAILER, type RemovalAllowance } from "./allowances.js";
+import { placeOf, type RemovalAllowance } from "./allowances.js";
 import { renderChart } from "./chart.js";
 import { invalidManifest } from "./findings.js";
 import { renderKustomization } from "./kustomization.js";
 import { assertFileSize, assertPodCount } from "./limits.js";
 import { fillInValues, normalize, readManifestFiles } from "./manifests.js";
 import { pairRenames, type RenameCandidate } from "./moves.js";
-import { findRepository, isBelow, RevisionTree, readCommit, readFolders, readTrailers, shown } from "./trees.js";
+import { type OldSource, openSources, type PathSources } from "./sources.js";
+import { isBelow, type RevisionTree, shown } from "./trees.js";
 import {
   type CheckUnit,
   type DefinedObject,
@@ -22,7 +23,7 @@ import {
   type RenderedUnit,
   type RenderNotes,
 } from "./types.js";
-import { findUnits, readChartName } from "./units.js";
+import { findUnits, findVanishedUnits, readChartName } from "./units.js";
 
 /** What the old revision can borrow from the new one. */
 interface Successor {
@@ -82,7 +83,7 @@ async function renderRevision(
   const objects =
     unit.type === "manifests"
       ? await readFiles(tree, unit.files, namespace, notes)
-      : await renderKustomization(tree, unit.path, { ...place, lender: successor?.tree });
+      : await renderKustomization(tree, unit.path, { ...place, lender: successor });
   const filled = objects.map((item) => normalize(fillInValues(item, notes)));
   assertPodCount(filled);
   return { namespace, objects: filled };
@@ -180,33 +181,78 @@ async function renderVanished(
   return { unit, rendered, path: unit.path, chartName, revision: rendered.old };
 }
 
-/** Finds the old revision of each unit, and adds the units that only the old revision has below `root`. */
-async function addOldRevisions(
+interface Newcomer extends RenameCandidate {
+  readonly unit: RenderedUnit;
+}
+
+/** Lists the units that the old revision has below `root`, and the new one lacks. */
+async function listVanished(
   run: PathRun,
-  { tree, oldTree }: { readonly tree: RevisionTree; readonly oldTree: RevisionTree },
+  tree: RevisionTree,
+  old: OldSource,
   root: string,
   units: readonly RenderedUnit[],
-): Promise<RenderedUnit[]> {
+): Promise<Vanished[]> {
   const vanished: Vanished[] = [];
-  for (const unit of await findUnits(oldTree, root)) {
+  for (const unit of await findUnits(old.tree, root)) {
     const counterpart = await findCounterpart(tree, unit.path, unit.type);
     const isEmptied =
       counterpart?.type === "manifests" && !units.some(({ absolutePath }) => absolutePath === unit.path);
     if (counterpart && !isEmptied) continue;
-    vanished.push(await renderVanished(run, oldTree, unit, listDeletedFolders(unit.path, root, units)));
+    vanished.push(await renderVanished(run, old.tree, unit, listDeletedFolders(unit.path, root, units)));
   }
+  return vanished;
+}
 
+/** Looks outside `root` for the units that new ones may have been. A chart needs no rendering to be recognized. */
+async function listCandidatesOutside(
+  run: PathRun,
+  tree: RevisionTree,
+  old: OldSource,
+  root: string,
+  newcomers: readonly Newcomer[],
+) {
+  const candidates: (RenameCandidate & { readonly unit: CheckUnit })[] = [];
+  if (!old.searchRoot || newcomers.length === 0) return candidates;
+  const needsObjects = newcomers.some(({ unit }) => unit.type !== "chart");
+  for (const unit of await findVanishedUnits(old.tree, tree, old.searchRoot)) {
+    if (isBelow(unit.path, root)) continue;
+    const chartName = await readChartName(old.tree, unit);
+    if (chartName !== undefined) candidates.push({ unit, path: unit.path, chartName, revision: undefined });
+    else if (needsObjects) candidates.push(await renderVanished(run, old.tree, unit, []));
+  }
+  return candidates;
+}
+
+/** Finds the old revision of each unit, and adds the units that only the old revision has below `root`. */
+async function addOldRevisions(
+  run: PathRun,
+  tree: RevisionTree,
+  old: OldSource,
+  root: string,
+  units: readonly RenderedUnit[],
+): Promise<RenderedUnit[]> {
   const formerUnits = new Map<RenderedUnit, CheckUnit>();
-  const newcomers: (RenameCandidate & { readonly unit: RenderedUnit })[] = [];
+  const newcomers: Newcomer[] = [];
   for (const unit of units) {
     const { absolutePath, type, current } = unit;
-    const former = await findCounterpart(oldTree, absolutePath, type);
+    const former = await findCounterpart(old.tree, absolutePath, type);
     const chartName = await readChartName(tree, { type, path: absolutePath });
     if (former) formerUnits.set(unit, former);
     else newcomers.push({ unit, path: absolutePath, chartName, revision: current });
   }
+  const vanished = await listVanished(run, tree, old, root, units);
   const renames = pairRenames(vanished, newcomers);
   for (const [from, to] of renames) formerUnits.set(to.unit, from.unit);
+  const unpaired = newcomers.filter(({ unit }) => !formerUnits.has(unit));
+  const outside = await listCandidatesOutside(run, tree, old, root, unpaired);
+  for (const [from, to] of pairRenames(outside, unpaired)) formerUnits.set(to.unit, from.unit);
+
+  const hasDeletedOnly = units.length === 0 && vanished.length > 0;
+  if (!old.isComplete && formerUnits.size === 0 && !hasDeletedOnly)
+    throw new NoVerdictError(
+      `${run.options.against} has no old version of this path\nName its old copy or archive, or the root of another checkout. If the path is new, leave --against out`,
+    );
 
   const paired: RenderedUnit[] = [];
   for (const unit of units) {
@@ -217,22 +263,10 @@ async function addOldRevisions(
     }
     const formerPath = former.path === unit.absolutePath ? undefined : shown(former.path);
     const successor = { tree, chart: unit.current.chart, path: unit.absolutePath };
-    paired.push(await withOld({ ...unit, formerPath }, () => renderOld(run, oldTree, former, successor)));
+    paired.push(await withOld({ ...unit, formerPath }, () => renderOld(run, old.tree, former, successor)));
   }
   const deleted = vanished.filter((each) => !renames.has(each)).map(({ rendered }) => rendered);
-  return [...paired, ...deleted.filter(({ old, reason }) => old || reason)];
-}
-
-async function openOldTree(scratch: string, against: string, root: string, boundary: string): Promise<RevisionTree> {
-  if (existsSync(against)) {
-    const old = realpathSync(against);
-    const base = statSync(old).isDirectory() && !statSync(root).isDirectory() ? path.dirname(root) : root;
-    const locate = (file: string): string => path.resolve(old, path.relative(base, file));
-    return new RevisionTree(readFolders(locate), boundary);
-  }
-  const repository = findRepository(root);
-  if (!repository) throw new NoVerdictError(`${against} is no folder, and ${shown(root)} is in no Git repository`);
-  return new RevisionTree(await readCommit(scratch, repository, against), boundary);
+  return [...paired, ...deleted.filter((unit) => unit.old || unit.reason)];
 }
 
 /** Other YAML files often lie beside charts and kustomizations. */
@@ -240,11 +274,9 @@ const hasNoManifests = ({ type, current, findings }: RenderedUnit): boolean =>
   type === "manifests" && current?.objects.length === 0 && findings.length === 0;
 
 /** Leaves out the trailers that name another part of the repository, which another run may check. */
-async function readAllowances({ scratch, options: { against } }: PathRun, root: string): Promise<RemovalAllowance[]> {
-  const repository = findRepository(root);
-  if (against === undefined || existsSync(against) || !repository) return [];
-  const names = await readTrailers(scratch, repository, against, REMOVAL_TRAILER);
-  const allowances = names.map((name) => ({ name, source: "trailer", base: repository }) as const);
+function selectTrailers({ repository, old }: PathSources, root: string): RemovalAllowance[] {
+  if (!repository || !old) return [];
+  const allowances = old.trailers.map((name) => ({ name, source: "trailer", base: repository }) as const);
   return allowances.filter((allowance) => {
     const place = placeOf(allowance);
     return place === undefined || isBelow(place, root) || isBelow(root, place);
@@ -255,24 +287,24 @@ async function renderUnits(run: PathRun, given: string): Promise<RenderedPath> {
   const isInput = given === STANDARD_INPUT;
   if (!isInput && !existsSync(given)) throw new NoVerdictError("there is no such file or folder");
   const root = isInput ? process.cwd() : realpathSync(given);
-  const repository = findRepository(root);
-  const boundary = repository ?? (isBelow(root, process.cwd()) ? process.cwd() : path.dirname(root));
-  const tree = new RevisionTree(readFolders(), boundary);
+  const sources = await openSources(run, root);
+  const { tree, old, repository } = sources;
   const found: CheckUnit[] = isInput
     ? [{ type: "manifests", path: given, files: [given] }]
     : await findUnits(tree, root);
-  const { against } = run.options;
-  const oldTree = against === undefined ? undefined : await openOldTree(run.scratch, against, root, boundary);
 
   const rendered: RenderedUnit[] = [];
   for (const unit of found) rendered.push(await renderCurrent(run, tree, unit));
   const present = rendered.filter((unit) => !hasNoManifests(unit));
-  const paired = oldTree ? await addOldRevisions(run, { tree, oldTree }, root, present) : present;
+  const paired = old ? await addOldRevisions(run, tree, old, root, present) : present;
   // A report of files without objects says why each was left out.
   const units = paired.length > 0 ? paired : rendered;
   if (units.length === 0)
     throw new NoVerdictError("there is nothing to check. Name a chart, a kustomization or manifests");
-  return { units: units.map((unit) => ({ ...unit, repository })), trailers: await readAllowances(run, root) };
+  return {
+    units: units.map((unit) => ({ ...unit, repository, remark: old?.remark })),
+    trailers: selectTrailers(sources, root),
+  };
 }
 
 /** A path that cannot be read gives one unit, with the reason. */

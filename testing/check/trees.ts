@@ -1,5 +1,5 @@
 /**
- * Reads the files of a revision: those of the working tree, of an older copy, or of a Git commit. All three use the
+ * Reads the files of a revision: those of the working tree, of an older copy, of an archive or of a Git commit. All use the
  * absolute paths of the working tree.
  */
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
@@ -7,14 +7,13 @@ import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { assertFileSize } from "./limits.js";
-import { runProgram } from "./programs.js";
 import { NoVerdictError } from "./types.js";
 
-type EntryType = "file" | "folder" | "link";
+export type EntryType = "file" | "folder" | "link";
 
 export type FileFilter = (file: string, isFolder: boolean) => boolean;
 
-interface TreeReader {
+export interface TreeReader {
   typeOf(file: string): EntryType | undefined;
   namesIn(folder: string): string[];
   /** The content of a link is its target. */
@@ -52,59 +51,6 @@ export function readFolders(locate = (file: string) => file): TreeReader {
   return { typeOf, namesIn: (folder) => readdirSync(locate(folder)), read: async (files) => files.map(read) };
 }
 
-/** Reads Git's objects directly, because a checkout or an archive would run hooks and filters. */
-export async function readCommit(scratch: string, repository: string, revision: string): Promise<TreeReader> {
-  const git = (args: string[], input?: string) => runProgram(scratch, ["git", "-C", repository, ...args], { input });
-  const listing = await git(["ls-tree", "-rtz", "--end-of-options", `${revision}^{commit}`]);
-  if (!listing.isSuccess)
-    throw new NoVerdictError(
-      `${revision} is neither a folder nor a revision of this repository (${listing.error}). In a shallow clone, fetch it first`,
-    );
-  const entries = new Map<string, { type: EntryType; id: string }>([[repository, { type: "folder", id: "" }]]);
-  const names = new Map<string, string[]>();
-  for (const [, mode, id, name] of listing.output.toString().matchAll(/(\d+) \w+ (\w+)\t([^\0]*)\0/g)) {
-    const file = path.join(repository, name);
-    // A crafted commit can have entries such as `..`.
-    if (name.split(/[/\\]/).some((part) => part === "." || part === "..")) continue;
-    const otherType = mode.startsWith("10") ? "file" : "folder";
-    entries.set(file, { type: mode === "120000" ? "link" : otherType, id });
-    names.getOrInsert(path.dirname(file), []).push(path.basename(file));
-  }
-  return {
-    typeOf: (file) => entries.get(file)?.type,
-    namesIn: (folder) => names.get(folder) ?? [],
-    async read(files) {
-      const ids = files.map((file) => `${entries.get(file)?.id}\n`).join("");
-      const sizes = (await git(["cat-file", "--batch-check=%(objectsize)"], ids)).output.toString().split("\n");
-      for (const [i, file] of files.entries()) assertFileSize(`${shown(file)} in ${revision}`, Number(sizes[i]));
-      const { output } = await git(["cat-file", "--batch"], ids);
-      let offset = 0;
-      return files.map((file) => {
-        const start = output.indexOf("\n", offset) + 1;
-        const size = Number(output.toString("latin1", offset, start).split(" ")[2]);
-        if (Number.isNaN(size)) throw new NoVerdictError(`Git cannot read ${shown(file)} in ${revision}: fetch it`);
-        offset = start + size + 1;
-        return output.subarray(start, start + size);
-      });
-    },
-  };
-}
-
-/** Lists the values of a trailer in the commits that HEAD has and `revision` lacks. */
-export async function readTrailers(
-  scratch: string,
-  repository: string,
-  revision: string,
-  key: string,
-): Promise<string[]> {
-  // Unlike `git log`, this runs no program to verify signatures.
-  const format = ["--no-commit-header", `--format=%(trailers:key=${key},valueonly,unfold)`];
-  const range = ["--end-of-options", "HEAD", `^${revision}^{commit}`, "--"];
-  const { output } = await runProgram(scratch, ["git", "-C", repository, "rev-list", ...format, ...range]);
-  const lines = output.toString().split("\n");
-  return lines.map((line) => line.trim()).filter(Boolean);
-}
-
 /** Follows only the links that stay inside `boundary`, because a stranger's link could put any file into a report. */
 export class RevisionTree {
   /** The links that lead outside, or nowhere. */
@@ -140,7 +86,7 @@ export class RevisionTree {
   }
 
   /** Lists the files at or below a path. It skips the files and folders that `isLeftOut` selects. */
-  async listFiles(root: string, isLeftOut: FileFilter = () => false): Promise<string[]> {
+  async listFiles(root: string, isLeftOut: FileFilter = () => false, maxFiles = MAX_FILES): Promise<string[]> {
     const files: string[] = [];
     const visit = async (file: string, ancestors: readonly string[]): Promise<void> => {
       const real = await this.resolve(file);
@@ -148,10 +94,8 @@ export class RevisionTree {
       const type = this.reader.typeOf(real);
       if (file !== root && isLeftOut(file, type === "folder")) return;
       if (type === "file") files.push(file);
-      if (files.length > MAX_FILES)
-        throw new NoVerdictError(
-          `${shown(root)} has more than ${MAX_FILES} files: name the folders with the manifests`,
-        );
+      if (files.length > maxFiles)
+        throw new NoVerdictError(`${shown(root)} has more than ${maxFiles} files: name the folders with the manifests`);
       for (const name of type === "folder" ? this.reader.namesIn(real).sort() : [])
         if (name !== "node_modules" && name !== ".git") await visit(path.join(file, name), [...ancestors, real]);
     };

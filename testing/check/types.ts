@@ -4,7 +4,7 @@ import type { ClusterOptions } from "../../cluster/options/index.js";
 import type { Finding } from "../../diagnosis/findings/finding.js";
 
 export interface PathCheckOptions {
-  /** A Git revision, or a folder with the old version of the path. */
+  /** A Git revision, an old copy or archive of the path, or the root of another checkout. */
   readonly against?: string | undefined;
   /** Names of the objects and folders whose removal is intended. */
   readonly allowRemoval?: readonly string[] | undefined;
@@ -106,6 +106,8 @@ export interface RenderedUnit extends RenderNotes {
   readonly repository?: string | undefined;
   /** Where the old revision had it, if that was elsewhere. */
   readonly formerPath?: string | undefined;
+  /** What the reader of the verdict must know about the old revision. */
+  readonly remark?: string | undefined;
   /** Set if only the old revision has the unit. It lists the absolute paths of the unit and of its deleted ancestors. */
   readonly deletedFolders?: readonly string[];
   /** Maps the keys of the objects that another unit has taken over to that unit's path. */
@@ -216,6 +218,7 @@ export interface PathReport extends RenderNotes {
   readonly steps: readonly string[];
   readonly objects: number;
   readonly workloads: number;
+  readonly remark?: string | undefined;
   /** What the upgrade has done to each object of the old revision that it has not kept as it was. */
   readonly changes: readonly (NamedObject & { readonly fate: ObjectFate })[];
   /** The removals that were acknowledged, each with the flag or the trailer that did so. */
