@@ -1,13 +1,15 @@
 /** `mockube check PATH…`, which checks files in a temporary cluster. `testing/check` does the work. */
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { getRelease } from "../../api/kinds/releases/index.js";
 import { toClusterOptions } from "../../cluster/options/flags/cluster-options.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { UserError } from "../../host/user-error.js";
-import { formatAnnotations, formatPathReport } from "../../testing/check/format.js";
+import { formatAnnotations, formatReports, overallVerdict } from "../../testing/check/format.js";
 import { checkPaths } from "../../testing/check/index.js";
+import { formatMarkdown } from "../../testing/check/markdown.js";
 import type { PathCheckOptions, PathReport } from "../../testing/check/types.js";
 import { green, print, printJson, printProgress, printStderr, red, warn } from "../output/print.js";
 
@@ -15,10 +17,15 @@ export interface PathCheckRequest extends Omit<PathCheckOptions, "cluster" | "on
   readonly clusterFlags: FlagValues;
   readonly json?: boolean;
   readonly allNotes?: boolean;
+  /** The file to write the report to. */
+  readonly markdown?: string;
 }
 
 const NO_VERDICT = 2;
-const VERDICTS = { passed: green("passed"), failed: red("failed"), none: red("no verdict") };
+const EXIT_CODES = { passed: 0, failed: 1, none: NO_VERDICT };
+
+const paint = (verdict: PathReport["verdict"], words: string): string =>
+  verdict === "passed" ? green(words) : red(words);
 
 function validate(paths: readonly string[], { against, valuesFiles }: PathCheckRequest): void {
   const missing = valuesFiles.find((file) => !existsSync(file));
@@ -34,12 +41,18 @@ function validate(paths: readonly string[], { against, valuesFiles }: PathCheckR
 }
 
 /** The report quotes a stranger's files, which must not be able to give commands to the runner. */
-function printOnGitHub(report: PathReport, lines: readonly string[], write: typeof print): void {
+function printOnGitHub(reports: readonly PathReport[], lines: readonly string[], write: typeof print): void {
   const token = randomUUID();
   const toWorkspacePath = (file: string): string =>
     path.relative(process.env.GITHUB_WORKSPACE ?? ".", file).replaceAll(path.sep, "/");
-  write(...formatAnnotations(report, toWorkspacePath));
+  for (const report of reports) write(...formatAnnotations(report, toWorkspacePath));
   if (lines.length > 0) write(`::stop-commands::${token}`, ...lines, `::${token}::`);
+}
+
+async function writeReport(file: string, text: string, flag: "a" | "w"): Promise<void> {
+  await writeFile(file, text, { flag }).catch(({ message }: Error) => {
+    throw new UserError(`the report cannot be written to ${file}: ${message}`, NO_VERDICT);
+  });
 }
 
 function toJson(reports: readonly PathReport[]): string {
@@ -60,18 +73,20 @@ function toJson(reports: readonly PathReport[]): string {
 
 export async function runPathCheck(paths: readonly string[], request: PathCheckRequest): Promise<void> {
   validate(paths, request);
-  const { clusterFlags, json, allNotes } = request;
+  const { clusterFlags, json, allNotes, markdown } = request;
   const cluster = await toClusterOptions(clusterFlags, warn);
   const platform = `Kubernetes ${getRelease(cluster.kubernetesVersion).version}, environment ${cluster.environment ?? "local"}`;
   const reports = await checkPaths(paths, { ...request, cluster, onProgress: printProgress });
   printProgress();
-  for (const [i, report] of reports.entries()) {
-    const lines = json ? [] : formatPathReport(report, VERDICTS[report.verdict], platform, allNotes);
-    if (i > 0 && !json) print("");
-    if (process.env.GITHUB_ACTIONS === "true") printOnGitHub(report, lines, json ? printStderr : print);
-    else print(...lines);
-  }
+  const style = { platform, allNotes };
+  const lines = json ? [] : formatReports(reports, { ...style, paint });
+  const isOnGitHub = process.env.GITHUB_ACTIONS === "true";
+  if (isOnGitHub) printOnGitHub(reports, lines, json ? printStderr : print);
+  else print(...lines);
   if (json) printJson(toJson(reports));
-  if (reports.some(({ verdict }) => verdict === "failed")) process.exitCode = 1;
-  else if (reports.some(({ verdict }) => verdict === "none")) process.exitCode = NO_VERDICT;
+  process.exitCode = EXIT_CODES[overallVerdict(reports)];
+
+  const jobSummary = isOnGitHub && process.env.GITHUB_STEP_SUMMARY;
+  if (jobSummary) await writeReport(jobSummary, formatMarkdown(reports, style), "a");
+  if (markdown) await writeReport(markdown, formatMarkdown(reports, style), "w");
 }

@@ -18,6 +18,7 @@ interface CheckFlags extends ListFlags {
   readonly timeout: string;
   readonly against?: string;
   readonly allowRemoval?: readonly string[];
+  readonly markdown?: string;
   readonly release?: string;
   readonly values?: readonly string[];
   readonly minUptime: string;
@@ -112,7 +113,10 @@ function addPathFlags(command: Command, helmFlags: string[]): Command {
     command.option(`--${name} <key=value>`, description, (text) => helmFlags.push(`--${name}=${text}`));
   for (const [name, description] of Object.entries(HELM_SWITCHES))
     command.option(`--${name}`, description, () => helmFlags.push(`--${name}`));
-  command.option("--release <name>", "name of the Helm release (default: the chart's name)").optionsGroup(OF_CLUSTER);
+  command
+    .option("--release <name>", "name of the Helm release (default: the chart's name)")
+    .option("--markdown <file>", "also write the report to this file, for a pull request")
+    .optionsGroup(OF_CLUSTER);
   for (const key of CLUSTER_FLAGS) {
     const option = flagOption(key, {});
     if (key === "environment") option.description = "platform to imitate; without it, local";

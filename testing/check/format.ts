@@ -1,8 +1,8 @@
-/** Formats the report of a path as text, and as annotations for GitHub Actions. Pure. */
+/** The last step: formats the reports of paths as text, and as annotations for GitHub Actions. Pure. */
 import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { formatFindings, pluralize } from "../../diagnosis/check/report.js";
 import { formatList, formatTarget, NOT_RUN } from "../../diagnosis/findings/finding.js";
-import type { ClusterNeed, PathReport } from "./types.js";
+import type { ClusterNeed, PathReport, UpgradeChange } from "./types.js";
 
 const SEVERITIES = ["error", "warning", "note"];
 
@@ -21,31 +21,85 @@ function formatUnchecked({ notChecked }: PathReport): string[] {
 
 const section = (heading: string, lines: readonly string[]): string[] => (lines.length > 0 ? [heading, ...lines] : []);
 
-/** `cluster` describes where the path was checked. */
-export function formatPathReport(report: PathReport, verdict: string, cluster: string, allNotes = false): string[] {
-  const { path, steps, needs, objects, reason } = report;
+const MAX_LISTED_CHANGES = 20;
+
+function formatChanges({ changes }: PathReport): string[] {
+  function line(verb: string, isListed: (change: UpgradeChange) => unknown): string[] {
+    const names = changes.filter(isListed).map(formatTarget);
+    const rest = names.length > MAX_LISTED_CHANGES ? `, and ${names.length - MAX_LISTED_CHANGES} more` : "";
+    return names.length > 0 ? [`${verb}: ${names.slice(0, MAX_LISTED_CHANGES).join(", ")}${rest}`] : [];
+  }
+  const images = changes.flatMap(({ images = [], ...object }) =>
+    images.map(
+      ({ container, from = "<none>", to = "<none>" }) =>
+        `  ${formatTarget(object)}, container ${container}: ${from} → ${to}`,
+    ),
+  );
+  return [
+    ...line("deletes", ({ fate }) => fate === "deleted"),
+    ...line("replaces", ({ fate }) => fate === "replaced"),
+    ...line("restarts", ({ isRestarted }) => isRestarted),
+    ...section("changes images:", images),
+  ];
+}
+
+export interface ReportStyle {
+  /** Describes where the paths were checked. */
+  readonly platform: string;
+  readonly allNotes?: boolean | undefined;
+  /** Colours the words of a verdict. */
+  paint?(verdict: PathReport["verdict"], words: string): string;
+}
+
+const VERDICTS = { failed: "failed", none: "no verdict", passed: "passed" } as const;
+/** The worst comes first. */
+export const VERDICT_ORDER = ["failed", "none", "passed"] as const;
+
+export const overallVerdict = (reports: readonly PathReport[]): PathReport["verdict"] =>
+  VERDICT_ORDER.find((verdict) => reports.some((report) => report.verdict === verdict)) ?? "none";
+
+const formatVerdict = (verdict: PathReport["verdict"], { paint }: ReportStyle): string =>
+  paint?.(verdict, VERDICTS[verdict]) ?? VERDICTS[verdict];
+
+/** Has none of the user's text. */
+export function formatTotal(reports: readonly PathReport[], style: ReportStyle): string {
+  const count = (wanted: PathReport["verdict"]): number => reports.filter(({ verdict }) => verdict === wanted).length;
+  const counts = `${count("passed")} passed, ${count("failed")} failed, ${count("none")} without a verdict`;
+  return `${formatVerdict(overallVerdict(reports), style)}: ${pluralize(reports.length, "path")} (${counts})`;
+}
+
+/** The first line has the verdict. */
+export function formatPathReport(report: PathReport, style: ReportStyle): string[] {
+  const { path, steps, needs, objects, reason, remark } = report;
   const findings = report.findings
-    .filter(({ code }) => allNotes || code !== NOT_RUN)
+    .filter(({ code }) => style.allNotes || code !== NOT_RUN)
     .toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
   const blocks = formatFindings(findings);
   const count = (severity: string): string =>
     pluralize(blocks.filter(([first]) => first.startsWith(severity)).length, severity);
   const summary = [pluralize(objects, "object"), count("error"), count("warning"), pluralize(needs.length, "need")];
-  const [cause, ...advice] = reason?.split("\n") ?? [];
-  return [
-    ...(steps.length > 0 ? [`${path}: ${steps.join(", ")}`] : []),
+  const [cause, ...advice] = reason?.split("\n") ?? [`${summary.join(", ")} (${style.platform})`];
+  const [headline, ...details] = [
+    `${path}: ${cause}`,
+    ...advice.map((line) => `  ${line}`),
+    ...(remark ? [`  ${remark}`] : []),
+    ...formatChanges(report),
     ...blocks.flat(),
     ...section(
       "allowed removals:",
-      report.allowedRemovals.map(({ what, by }) => escapeControlCharacters(`  ${what} (${by})`)),
+      report.allowedRemovals.map(({ what, by }) => `  ${what} (${by})`),
     ),
     ...section("your cluster must supply:", needs.map(formatNeed)),
+    ...(steps.length > 0 ? [`steps: ${steps.join(", ")}`] : []),
     ...section("not checked:", formatUnchecked(report)),
-    ...(reason
-      ? [`${verdict}: ${path}: ${cause}`, ...advice.map((line) => `  ${line}`)]
-      : [`${verdict}: ${path}: ${summary.join(", ")} (${cluster})`]),
-    ...(report.remark ? [`  ${report.remark}`] : []),
-  ];
+  ].map(escapeControlCharacters);
+  return [`${formatVerdict(report.verdict, style)}: ${headline}`, ...details];
+}
+
+/** Several reports get a total before them. */
+export function formatReports(reports: readonly PathReport[], style: ReportStyle): string[] {
+  if (reports.length === 1) return formatPathReport(reports[0], style);
+  return [formatTotal(reports, style), ...reports.flatMap((report) => ["", ...formatPathReport(report, style)])];
 }
 
 /** Source: GitHub's documentation of workflow commands. */

@@ -24,11 +24,14 @@ import {
   type CheckSubject,
   helmHooksOf,
   listTopObjects,
+  podSpecOf,
+  podsOf,
   subjectOf,
   templateOf,
   WORKLOADS,
 } from "../../diagnosis/objects/workloads.js";
 import { diskIdOf } from "../../diagnosis/records/volumes/identity.js";
+import { isLongRunning } from "../../diagnosis/records/volumes/records.js";
 import { erasesWhenReleased, fateOf } from "../../diagnosis/storage/fate.js";
 import { nameOf } from "./needs.js";
 import { isProtected } from "./protection.js";
@@ -76,6 +79,13 @@ function describeClaim(
     isEphemeral: !template && claim.metadata.ownerReferences?.some(({ kind }) => kind === "Pod"),
     isProtected: isProtected(claim),
   };
+}
+
+function describeWorkload({ informers }: CheckContext, workload: CheckSubject): StockedObject["workload"] {
+  const { containers, initContainers = [] } = podSpecOf(workload);
+  const images = [...initContainers, ...containers].map(({ name, image = "" }) => [name, image]);
+  const pods = podsOf(informers, workload).filter((pod) => isLongRunning(pod) && !pod.metadata.deletionTimestamp);
+  return { images: Object.fromEntries(images), pods: pods.map(({ metadata }) => String(metadata.uid)) };
 }
 
 function describeObject({ ref, object }: CheckSubject): StockedObject {
@@ -131,7 +141,7 @@ export function takeInventory(
     }
   }
   const workloads = [...WORKLOADS].flatMap(([kind, resource]) => listTopObjects(informers, kind, resource));
-  for (const workload of workloads) add(workload);
+  for (const each of workloads) add(each, { workload: describeWorkload(context, each) });
   for (const namespace of informers.informer(NAMESPACES).list()) add(subjectOf("Namespace", namespace));
   for (const crd of informers.informer(CRDS).list()) add(subjectOf("CustomResourceDefinition", crd));
   for (const each of listVolumes(informers)) {

@@ -101,7 +101,8 @@ function judgeNeeds(
     const message = `${need.kind} ${need.name} is not defined${contradiction ? `: ${contradiction}` : ""}`;
     const finding = createFinding("UndefinedObject", need.user, message, locate(need.user) ?? need);
     const key = JSON.stringify([finding.code, keyOfObject(need.user), keyOfObject(need)]);
-    return [{ key, finding: { ...finding, severity: contradiction ? "error" : "warning" } }];
+    const subject = { kind: need.kind, namespace: need.namespace, name: need.name };
+    return [{ key, subject, finding: { ...finding, severity: contradiction ? "error" : "warning" } }];
   });
 }
 

@@ -4,9 +4,10 @@ import { formatList, formatTarget, keyOfObject, NOT_RUN } from "../../diagnosis/
 import { Allowances, type RemovalAllowance } from "./allowances.js";
 import { createFinding } from "./findings.js";
 import { judgeFindings, type RehearsedRevisions, withoutSurvivors } from "./judge-findings.js";
-import { compileLedger, listChanges } from "./ledger.js";
+import { listChanges } from "./ledger.js";
 import {
   createContradictionFinder,
+  indexOf,
   isCustom,
   listExpansionNeeds,
   listForeignObjects,
@@ -166,7 +167,7 @@ function report(
     findings: unit.findings,
     needs: withoutRepeats(unit.needs),
     notChecked: unit.notChecked,
-    changes: inventories ? listChanges(compileLedger(inventories.before, inventories.after)) : [],
+    changes: inventories && unit.old ? listChanges(inventories.before, inventories.after, indexOf(unit.old)) : [],
     allowedRemovals: allowed.listFor(unit),
   };
   if (allowed.coversFolder(unit)) return { ...rendered, verdict: "passed" };

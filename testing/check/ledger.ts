@@ -1,5 +1,6 @@
 /** Accounts for each object that the old revision has installed. Pure. */
-import type { Inventory, ObjectFate, PathReport, StockedObject } from "./types.js";
+import { keyOfObject } from "../../diagnosis/findings/finding.js";
+import type { Inventory, ObjectFate, StockedObject, UpgradeChange } from "./types.js";
 
 export interface LedgerEntry extends StockedObject {
   readonly fate: ObjectFate;
@@ -14,5 +15,36 @@ function compare(before: StockedObject, after: StockedObject | undefined): Objec
 export const compileLedger = (before: Inventory, after: Inventory): LedgerEntry[] =>
   [...before.objects].map(([key, stocked]) => ({ ...stocked, fate: compare(stocked, after.objects.get(key)) }));
 
-export const listChanges = (ledger: readonly LedgerEntry[]): PathReport["changes"] =>
-  ledger.filter(({ fate }) => fate !== "kept").map(({ object, fate }) => ({ ...object, fate }));
+type StockedWorkload = NonNullable<StockedObject["workload"]>;
+
+/** Scaling only adds pods, or only removes some. */
+function hasRestarted(before: StockedWorkload, after: StockedWorkload): boolean {
+  const [old, current] = [new Set(before.pods), new Set(after.pods)];
+  return !old.isSubsetOf(current) && !current.isSubsetOf(old);
+}
+
+function compareImages(before: StockedWorkload, after: StockedWorkload): NonNullable<UpgradeChange["images"]> {
+  const [from, to] = [before, after].map(({ images }) => new Map(Object.entries(images)));
+  const containers = [...new Set([...from.keys(), ...to.keys()])];
+  const changed = containers.filter((container) => from.get(container) !== to.get(container));
+  return changed.map((container) => ({ container, from: from.get(container), to: to.get(container) }));
+}
+
+function describeChange({ object, fate, workload }: LedgerEntry, after: Inventory): UpgradeChange {
+  const successor = after.objects.get(keyOfObject(object))?.workload;
+  if (!workload || !successor) return { ...object, fate };
+  const images = compareImages(workload, successor);
+  const isRestarted = fate === "changed" && hasRestarted(workload, successor);
+  return { ...object, fate, ...(isRestarted && { isRestarted }), ...(images.length > 0 && { images }) };
+}
+
+/** A volume that the path has not defined has a name from the rehearsal, and its claim stands for it. */
+export function listChanges(
+  before: Inventory,
+  after: Inventory,
+  defined: ReadonlyMap<string, unknown>,
+): UpgradeChange[] {
+  return compileLedger(before, after)
+    .filter(({ fate, volume, object }) => fate !== "kept" && (!volume || defined.has(keyOfObject(object))))
+    .map((entry) => describeChange(entry, after));
+}

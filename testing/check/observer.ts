@@ -4,9 +4,11 @@ import { inEnglish, type Phrase, verbatim } from "../../client/explanations/phra
 import { type Cluster, clusterInspectors } from "../../cluster/cluster.js";
 import type { CheckOptions } from "../../cluster/methods/check.js";
 import { collectFindings } from "../../diagnosis/check/index.js";
+import { maskValuesOf } from "../../diagnosis/containers/secret-masking.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import { completeFinding } from "../../diagnosis/evidence/log-excerpt.js";
 import { type Finding, keyOfObject, type RawFinding } from "../../diagnosis/findings/finding.js";
+import type { ConfigObject } from "../../kubelet/pod/start-inputs.js";
 import { createLocator, findMentioned } from "./findings.js";
 import { GeneratedNames } from "./generated-names.js";
 import { takeInventory } from "./inventory.js";
@@ -25,6 +27,8 @@ import type {
 /** Source: the error of the API server's webhook client. */
 const UNREACHABLE_WEBHOOK = /failed calling webhook "([^"]*)".*network is unreachable/;
 
+const isBase64 = (text: string): boolean => Buffer.from(text, "base64").toString("base64") === text;
+
 /** A command that has to stay names no real kubeconfig, so it cannot reach the user's cluster. */
 const wordLeniently = (phrase: Phrase): string => inEnglish(withoutCommands(phrase) ?? phrase);
 
@@ -37,6 +41,21 @@ function wordFinding(context: CheckContext, raw: RawFinding): Finding {
   return finding.fix ? { ...finding, message } : { ...finding, message, hasFix: false, steps: undefined };
 }
 
+/** The cluster lacks a Secret that it has refused, so the errors of Helm and kubectl are masked with the definitions. */
+function listSecrets({ objects }: RenderedRevision): ConfigObject[] {
+  const secrets = objects.filter(({ object }) => object.kind === "Secret");
+  return secrets.map(({ object }) => {
+    const { data, stringData }: Record<string, unknown> = { ...object };
+    // A value in `data` may not be in base64 at all, so it is masked as it is written too.
+    const written = [data, stringData].flatMap((values) => Object.values(values ?? {})).map(String);
+    const encoded = written.flatMap((value) => [
+      Buffer.from(value).toString("base64"),
+      ...(isBase64(value) ? [value] : []),
+    ]);
+    return { metadata: object.metadata, data: Object.fromEntries(encoded.entries()) };
+  });
+}
+
 async function inspect(cluster: Cluster, options: CheckOptions): Promise<CheckContext> {
   const inspector = clusterInspectors.get(cluster);
   if (!inspector) throw new Error("a rehearsal's cluster must run in this thread");
@@ -44,6 +63,7 @@ async function inspect(cluster: Cluster, options: CheckOptions): Promise<CheckCo
 }
 
 export class Observer {
+  private readonly secrets: readonly ConfigObject[];
   private readonly names: GeneratedNames;
   private readonly locate: ReturnType<typeof createLocator>;
 
@@ -55,6 +75,7 @@ export class Observer {
     private readonly file: string,
   ) {
     this.names = new GeneratedNames(revisions.flatMap(({ objects }) => objects.map(({ object }) => object)));
+    this.secrets = revisions.flatMap(listSecrets);
     this.locate = createLocator(...revisions.map(indexOf));
   }
 
@@ -70,7 +91,10 @@ export class Observer {
     const context = await inspect(cluster, { timeoutMs, minUptimeMs });
     const collected = await collectFindings(context, wordLeniently, undefined, timeoutMs > 0 ? minUptimeMs : 0);
 
-    const refusals = refused.map((finding) => ({ finding, key: this.keyOf(finding, verbatim(finding.message)) }));
+    const refusals = refused.map((finding) => ({
+      finding: { ...finding, message: maskValuesOf(this.secrets, finding.message) },
+      key: this.keyOf(finding, verbatim(finding.message)),
+    }));
     const observations = collected.findings.map((raw) => this.describe(collected.context, raw));
     const webhooks = [...refusals, ...observations].map(({ finding }) => UNREACHABLE_WEBHOOK.exec(finding.message));
     return {

@@ -69,11 +69,20 @@ export function reportRemovals(
     return withFact(finding, lines.join("\n"));
   }
 
+  /** A later step shows an erasure again once it has happened, and what still names a deleted object is its effect. */
+  function isRepetition({ finding: { code }, subject }: ObservedFinding, open: readonly Removal[]): boolean {
+    if (code === "ErasedClaim") return open.length > 0 && !open.some((removal) => unreported.has(removal));
+    const removal = code === "UndefinedObject" && subject ? byKey.get(keyOfObject(subject)) : undefined;
+    return removal !== undefined && !allowed.covers(removal) && !isWarning(removal);
+  }
+
   // An error of the diagnosis has more evidence than the ledger, so it stands for the removal. Anything milder gives way.
   const findings: FileFinding[] = [];
-  for (const { finding, claims = [] } of observed) {
+  for (const observation of observed) {
+    const { finding, claims = [] } = observation;
     const about = claims.flatMap((claim) => byKey.get(keyOfObject(claim)) ?? []);
     const open = about.filter((removal) => !allowed.covers(removal) && !isWarning(removal));
+    if (isRepetition(observation, open)) continue;
     const isLoss = LOSS_CODES.has(finding.code);
     const isAccountedFor = (isLoss || finding.isAboutFiles) && claims.length > 0 && about.length === claims.length;
     if (isLoss && finding.severity === "error" && open.length > 0) {

@@ -183,6 +183,8 @@ export interface StockedObject {
   readonly silencedCodes: readonly string[];
   readonly claim?: StockedClaim;
   readonly volume?: { readonly disk: string; readonly erasesWhenReleased: boolean; readonly isDoomed: boolean };
+  /** Set for a workload. `images` is by the names of its containers, and `pods` has the UIDs of those that keep running. */
+  readonly workload?: { readonly images: Readonly<Record<string, string>>; readonly pods: readonly string[] };
   /** For a StatefulSet, its claim templates and the ordinals of its pods. `end` is the first that it lacks. */
   readonly replicas?: { readonly templates: readonly string[]; readonly start: number; readonly end: number };
 }
@@ -196,6 +198,14 @@ export interface Inventory {
 
 /** `replaced` means that it was deleted, and that another object has its name. */
 export type ObjectFate = "kept" | "changed" | "replaced" | "deleted";
+
+export interface UpgradeChange extends NamedObject {
+  readonly fate: ObjectFate;
+  /** Set if new pods have taken the place of running ones. */
+  readonly isRestarted?: true;
+  /** `from` is absent for a container that is added, and `to` for one that is removed. */
+  readonly images?: readonly { readonly container: string; readonly from?: string; readonly to?: string }[];
+}
 
 /** The result of the second step. */
 export interface Rehearsal {
@@ -220,7 +230,7 @@ export interface PathReport extends RenderNotes {
   readonly workloads: number;
   readonly remark?: string | undefined;
   /** What the upgrade has done to each object of the old revision that it has not kept as it was. */
-  readonly changes: readonly (NamedObject & { readonly fate: ObjectFate })[];
+  readonly changes: readonly UpgradeChange[];
   /** The removals that were acknowledged, each with the flag or the trailer that did so. */
   readonly allowedRemovals: readonly { readonly what: string; readonly by: string }[];
   readonly verdict: "passed" | "failed" | "none";

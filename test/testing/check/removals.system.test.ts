@@ -147,7 +147,7 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the removals of an upgrad
     expect(listProblems(stdout)).toEqual(["error ErasedClaim pvc/uploads", "error StrandedClaim pvc/data-index"]);
 
     const allowed = await project.check("apps --against HEAD --allow-removal apps/old");
-    expect(allowed.stdout).toContain("apps/news: was apps/blog in HEAD, installed HEAD, upgraded");
+    expect(allowed.stdout).toContain("steps: was apps/blog in HEAD, installed HEAD, upgraded");
     expect(allowed.code, allowed.stdout).toBe(0);
   });
 

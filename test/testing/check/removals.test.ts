@@ -127,6 +127,28 @@ describe("the ledger", () => {
     ]);
   });
 
+  it.each([
+    ["a rollout", ["c", "d"], true],
+    ["a scale-up", ["a", "b", "c"], undefined],
+    ["a scale-down", ["a"], undefined],
+  ])("tells whether %s restarts a workload", (_, pods, isRestarted) => {
+    const before = { ...web, workload: { images: {}, pods: ["a", "b"] } };
+    const after = { ...web, digest: "new", workload: { images: {}, pods } };
+    expect(judgeWith([change([before], [after])])[0].changes).toEqual([
+      { ...web.object, fate: "changed", isRestarted },
+    ]);
+  });
+
+  it("reports an erasure once, although it is seen before and after it happens, and leaves a need behind", () => {
+    const erasures = ["doomed", "erased"].map((key) =>
+      seen("warning", "ErasedClaim", { key, claims: [claim().object] }),
+    );
+    const need = seen("error", "UndefinedObject", { subject: claim().object });
+    const unit = change(APP, [web], {}, [...erasures, need]);
+    expect(judgeWith([unit]).map(summarize)).toEqual([ERASED]);
+    expect(judgeWith([unit], "pvc/uploads").map(summarize)).toEqual(["failed, error UndefinedObject"]);
+  });
+
   it("takes a custom object that names a claim for its user", () => {
     const rollout = manifest("argoproj.io/v1alpha1", "Rollout", "web", { spec: { claimName: "uploads" } });
     const unit = change(APP, [unused], { current: revision(deployment(), rollout) });

@@ -44,7 +44,13 @@ export function createProject(files: Files = {}) {
   onTestFinished(() => rmSync(parent, { recursive: true, force: true }));
   const [folder, home, temporary] = ["project", "user", "tmp"].map((name) => path.join(parent, name));
   for (const each of [folder, home, temporary]) mkdirSync(each);
-  const env = { HOME: home, USERPROFILE: home, TMPDIR: temporary, GITHUB_ACTIONS: undefined };
+  const env = {
+    HOME: home,
+    USERPROFILE: home,
+    TMPDIR: temporary,
+    GITHUB_ACTIONS: undefined,
+    GITHUB_STEP_SUMMARY: undefined,
+  };
 
   function write(changes: Files): void {
     for (const [name, value] of Object.entries(changes)) {

@@ -187,7 +187,7 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a chart", ()
       "chart/values.schema.json": '{"examples": {}}',
       "chart/crds/shop.yaml": crd,
     });
-    expect((await project.check("chart")).stdout).toMatch(/^error: chart\/values.schema.json: /);
+    expect((await project.check("chart")).stdout).toMatch(/^error: chart\/values.schema.json: /m);
     expect(await project.check("chart --skip-schema-validation --skip-crds")).toMatchObject({ code: 0 });
   });
 
@@ -217,7 +217,7 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a chart", ()
       /a host is needed\n {2}Pass the values with -f or --set/,
     ],
     ["no objects", chart("{{ if .Values.enabled }}{{ end }}"), 2, /nothing to check/],
-    ["a broken template", chart("a: 1\n{{ end }}"), 1, /^error: chart\/templates\/all.yaml: helm: .*unexpected/],
+    ["a broken template", chart("a: 1\n{{ end }}"), 1, /^error: chart\/templates\/all.yaml: helm: .*unexpected/m],
   ])("does not pass with %s", async (_, files, code, message) => {
     expect(await createProject(files).check("chart")).toMatchObject({ code, stdout: expect.stringMatching(message) });
   });
@@ -245,10 +245,32 @@ describe.runIf(hasTool("kubectl"))("the check of kustomizations and manifests", 
   it("is a step of the GitHub action, with its exit code", () => {
     const { steps } = parse(readFileSync(new URL("../../../action.yml", import.meta.url), "utf8")).runs;
     const { folder } = createProject({ "my app/app.yaml": deployment() });
-    const env = { ...process.env, PATH: `${buildOnce()}:${process.env.PATH}` };
+    const env = { ...process.env, GITHUB_STEP_SUMMARY: undefined, PATH: `${buildOnce()}:${process.env.PATH}` };
     const exitCodeFor = (ARGS: string) =>
       spawnSync("bash", ["-eo", "pipefail", "-c", steps.at(-1).run], { cwd: folder, env: { ...env, ARGS } }).status;
     expect(["'my app' -n shop", "my*"].map(exitCodeFor)).toEqual([0, 2]);
+  });
+
+  it("says what the upgrade does as the guide shows, also in a file and in the job's summary", async () => {
+    const project = createProject({
+      "old/app.yaml": [deployment({ name: "app", image: "nginx:1.27" }), manifest("v1", "ConfigMap", "legacy")],
+      "new/app.yaml": deployment({ name: "app", image: "nginx:1.28" }),
+      "summary.md": "Earlier text\n",
+    });
+    const env = { GITHUB_ACTIONS: "true", GITHUB_STEP_SUMMARY: "summary.md" };
+    const { stdout } = await project.check("new --against old --markdown report.md", { env });
+    expect(stdout).toContain(`environment local)\n${blockOfGuide("text changes")}\n`);
+    const markdown = readFileSync(`${project.folder}/report.md`, "utf8");
+    expect(markdown).toContain(blockOfGuide("text changes"));
+    expect(readFileSync(`${project.folder}/summary.md`, "utf8")).toBe(`Earlier text\n${markdown}`);
+  });
+
+  it("masks the value of a Secret that an error of kubectl quotes", async () => {
+    const secret = manifest("v1", "Secret", "db", { stringData: { password: "tea and cake" } });
+    const labelled = named(manifest("v1", "ConfigMap", "a"), "a", { labels: { password: "tea and cake" } });
+    const { stdout } = await createProject({ "app.yaml": [secret, labelled] }).check("app.yaml");
+    expect(stdout).toMatch(/^error: .*Invalid value: "\*\*\*"/m);
+    expect(stdout).not.toContain("tea and cake");
   });
 
   it("takes a folder as the old version", async () => {
@@ -314,7 +336,7 @@ describe.runIf(hasTool("kubectl"))("the check of kustomizations and manifests", 
     const project = createProject({ "README.md": "" }).commitAndChange({ "k8s/app.yaml": deployment() });
     expect(await project.check("k8s --against HEAD")).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining("k8s: new since HEAD, installed\n"),
+      stdout: expect.stringContaining("steps: new since HEAD, installed\n"),
     });
   });
 
