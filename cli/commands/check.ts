@@ -17,6 +17,8 @@ interface CheckFlags extends ListFlags {
   readonly namespace?: string;
   readonly timeout: string;
   readonly against?: string;
+  readonly allowRemoval?: readonly string[];
+  readonly markdown?: string;
   readonly release?: string;
   readonly values?: readonly string[];
   readonly minUptime: string;
@@ -97,7 +99,12 @@ function refuseForeignFlags(command: Command): void {
 function addPathFlags(command: Command, helmFlags: string[]): Command {
   command
     .optionsGroup(WITH_PATH)
-    .option("--against <ref>", "install this Git revision or folder first, and upgrade it")
+    .option("--against <ref>", "install this Git revision, folder or packed chart first, and upgrade it")
+    .option(
+      "--allow-removal <name>",
+      "accept the loss of an object or a folder, such as pvc/uploads; can be repeated",
+      (name, names: string[] = []) => [...names, name],
+    )
     .option("-f, --values <file>", "a chart's values file; can be repeated", (file, files: string[] = []) => [
       ...files,
       file,
@@ -106,7 +113,10 @@ function addPathFlags(command: Command, helmFlags: string[]): Command {
     command.option(`--${name} <key=value>`, description, (text) => helmFlags.push(`--${name}=${text}`));
   for (const [name, description] of Object.entries(HELM_SWITCHES))
     command.option(`--${name}`, description, () => helmFlags.push(`--${name}`));
-  command.option("--release <name>", "name of the Helm release (default: the chart's name)").optionsGroup(OF_CLUSTER);
+  command
+    .option("--release <name>", "name of the Helm release (default: the chart's name)")
+    .option("--markdown <file>", "also write the report to this file, for a pull request")
+    .optionsGroup(OF_CLUSTER);
   for (const key of CLUSTER_FLAGS) {
     const option = flagOption(key, {});
     if (key === "environment") option.description = "platform to imitate; without it, local";

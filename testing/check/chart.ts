@@ -9,11 +9,12 @@ import type { Release } from "../../api/kinds/releases/types.js";
 import { decodeText } from "../../api/kinds/text.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { commandLine } from "../../client/explanations/commands.js";
-import { splitDocuments } from "../../cluster/manifests/documents.js";
 import { readableEntries } from "../../host/files/readable-entries.js";
-import { objectsIn, parseYaml } from "./manifests.js";
+import { MAX_ARCHIVE_BYTES } from "./archive.js";
+import { createHelmIgnoreFilter } from "./helm-ignore.js";
+import { parseYaml, readRendered } from "./manifests.js";
 import { runProgram } from "./programs.js";
-import { type RevisionTree, shown } from "./trees.js";
+import { isBelow, type RevisionTree, shown } from "./trees.js";
 import {
   type DefinedObject,
   NoVerdictError,
@@ -39,6 +40,8 @@ export interface ChartRendering {
   readonly kubernetes: Release;
   /** The new revision, if this is the old one. */
   readonly successor?: RenderedChart | undefined;
+  /** The folder that the new revision was copied from. */
+  readonly successorPath?: string | undefined;
 }
 
 /** Local dependencies could include each other. */
@@ -62,7 +65,9 @@ const findVendored = (folder: string, name: string): string | undefined =>
 
 /** A dependency in the same repository needs no download, so it is taken from the same revision. */
 async function copyChart(tree: RevisionTree, source: string, target: string, depth = 0): Promise<void> {
-  await tree.copy(source, target);
+  const ignoreFile = path.join(source, ".helmignore");
+  const [rules] = (await tree.typeOf(ignoreFile)) === "file" ? await tree.read([ignoreFile]) : [];
+  await tree.copy(source, target, rules && createHelmIgnoreFilter(source, decodeText(rules)));
   for (const { name, repository } of depth < MAX_DEPTH ? await dependenciesOf(target) : []) {
     if (!repository?.startsWith("file://") || !/^\w[\w.-]*$/.test(name) || findVendored(target, name)) continue;
     const folder = path.resolve(source, repository.slice("file://".length));
@@ -87,8 +92,6 @@ async function borrowDependencies(folder: string, lender: string): Promise<void>
 /** Matches a reference to another schema, and an escaped letter or `$`, which could hide one. */
 const OTHER_SCHEMA =
   /"\$\w*ref"\s*:\s*"[^#"]|"\$schema"\s*:\s*"(?!https?:\/\/json-schema\.org\/)|\\u00(24|[4-7])|\.tgz\0/i;
-/** Helm has the same limit for an unpacked chart. */
-const MAX_ARCHIVE_BYTES = 100 * 1024 * 1024;
 
 /** Helm would fetch such a schema, even from a port or a file of this machine. A tar archive has its files as plain text. */
 async function refersToOtherSchemas(folder: string): Promise<boolean> {
@@ -102,10 +105,17 @@ async function refersToOtherSchemas(folder: string): Promise<boolean> {
 }
 
 /** The old revision reads its own version of each file, if it has one. */
-async function valuesFlags(tree: RevisionTree, { target, options, successor }: ChartRendering): Promise<string[]> {
+async function valuesFlags(
+  tree: RevisionTree,
+  source: string,
+  { target, options, successor, successorPath = source }: ChartRendering,
+): Promise<string[]> {
   const flags: string[] = [];
   for (const [i, name] of options.valuesFiles.entries()) {
-    const [file, copy] = [path.resolve(name), `${target}-values-${i}.yaml`];
+    const given = path.resolve(name);
+    // A file inside the chart has moved with it.
+    const file = isBelow(given, successorPath) ? path.join(source, path.relative(successorPath, given)) : given;
+    const copy = `${target}-values-${i}.yaml`;
     if (successor && (await tree.typeOf(file)) === "file") await tree.copy(file, copy);
     // Helm reads a comma as the end of a name, and a pipe can be read only once.
     else if (!successor) await writeFile(copy, await readFile(file));
@@ -152,7 +162,7 @@ export async function renderChart(
   const release = successor?.release ?? options.release ?? ownName;
   const flags = [
     `--namespace=${options.namespace ?? "default"}`,
-    ...(await valuesFlags(tree, rendering)),
+    ...(await valuesFlags(tree, source, rendering)),
     ...options.helmFlags,
   ];
   if (await refersToOtherSchemas(folder)) flags.push(SKIP_SCHEMA);
@@ -170,8 +180,7 @@ export async function renderChart(
   const [, ...parts] = result.output.toString().split(/^# Source: [^/\n]+\/(.*?)\r?$/m);
   for (let i = 0; i < parts.length; i += 2) {
     const file = shown(path.join(source, parts[i]));
-    for (const { text } of splitDocuments(parts[i + 1]))
-      for (const object of objectsIn(await parseYaml(text).catch(() => undefined))) objects.push({ object, file });
+    for (const object of await readRendered(parts[i + 1])) objects.push({ object, file });
   }
   return { objects, chart: { folder, release, flags } };
 }

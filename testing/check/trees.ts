@@ -1,17 +1,19 @@
 /**
- * Reads the files of a revision: those of the working tree, of an older copy, or of a Git commit. All three use the
+ * Reads the files of a revision: those of the working tree, of an older copy, of an archive or of a Git commit. All use the
  * absolute paths of the working tree.
  */
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
-import { runProgram } from "./programs.js";
+import { assertFileSize } from "./limits.js";
 import { NoVerdictError } from "./types.js";
 
-type EntryType = "file" | "folder" | "link";
+export type EntryType = "file" | "folder" | "link";
 
-interface TreeReader {
+export type FileFilter = (file: string, isFolder: boolean) => boolean;
+
+export interface TreeReader {
   typeOf(file: string): EntryType | undefined;
   namesIn(folder: string): string[];
   /** The content of a link is its target. */
@@ -41,44 +43,12 @@ export function readFolders(locate = (file: string) => file): TreeReader {
     if (stats?.isDirectory()) return "folder";
     return stats?.isFile() ? "file" : undefined;
   }
-  const read = (file: string): Buffer =>
-    typeOf(file) === "link" ? readlinkSync(locate(file), "buffer") : readFileSync(locate(file));
-  return { typeOf, namesIn: (folder) => readdirSync(locate(folder)), read: async (files) => files.map(read) };
-}
-
-/** Reads Git's objects directly, because a checkout or an archive would run hooks and filters. */
-export async function readCommit(scratch: string, repository: string, revision: string): Promise<TreeReader> {
-  const git = (args: string[], input?: string) => runProgram(scratch, ["git", "-C", repository, ...args], { input });
-  const listing = await git(["ls-tree", "-rtz", "--end-of-options", `${revision}^{commit}`]);
-  if (!listing.isSuccess)
-    throw new NoVerdictError(
-      `${revision} is neither a folder nor a revision of this repository (${listing.error}). In a shallow clone, fetch it first`,
-    );
-  const entries = new Map<string, { type: EntryType; id: string }>([[repository, { type: "folder", id: "" }]]);
-  const names = new Map<string, string[]>();
-  for (const [, mode, id, name] of listing.output.toString().matchAll(/(\d+) \w+ (\w+)\t([^\0]*)\0/g)) {
-    const file = path.join(repository, name);
-    // A crafted commit can have entries such as `..`.
-    if (name.split(/[/\\]/).some((part) => part === "." || part === "..")) continue;
-    const otherType = mode.startsWith("10") ? "file" : "folder";
-    entries.set(file, { type: mode === "120000" ? "link" : otherType, id });
-    names.getOrInsert(path.dirname(file), []).push(path.basename(file));
+  function read(file: string): Buffer {
+    if (typeOf(file) === "link") return readlinkSync(locate(file), "buffer");
+    assertFileSize(shown(locate(file)), lstatSync(locate(file)).size);
+    return readFileSync(locate(file));
   }
-  return {
-    typeOf: (file) => entries.get(file)?.type,
-    namesIn: (folder) => names.get(folder) ?? [],
-    async read(files) {
-      const { output } = await git(["cat-file", "--batch"], files.map((file) => `${entries.get(file)?.id}\n`).join(""));
-      let offset = 0;
-      return files.map((file) => {
-        const start = output.indexOf("\n", offset) + 1;
-        const size = Number(output.toString("latin1", offset, start).split(" ")[2]);
-        if (Number.isNaN(size)) throw new NoVerdictError(`Git cannot read ${shown(file)} in ${revision}: fetch it`);
-        offset = start + size + 1;
-        return output.subarray(start, start + size);
-      });
-    },
-  };
+  return { typeOf, namesIn: (folder) => readdirSync(locate(folder)), read: async (files) => files.map(read) };
 }
 
 /** Follows only the links that stay inside `boundary`, because a stranger's link could put any file into a report. */
@@ -115,19 +85,19 @@ export class RevisionTree {
     return isAllowed && (await this.typeOf(file)) !== undefined;
   }
 
-  /** Lists the files at or below a path. It does not enter the folders that `isLeftOut` selects. */
-  async listFiles(root: string, isLeftOut = (name: string): boolean => name === ".git"): Promise<string[]> {
+  /** Lists the files at or below a path. It skips the files and folders that `isLeftOut` selects. */
+  async listFiles(root: string, isLeftOut: FileFilter = () => false, maxFiles = MAX_FILES): Promise<string[]> {
     const files: string[] = [];
     const visit = async (file: string, ancestors: readonly string[]): Promise<void> => {
       const real = await this.resolve(file);
       if (!real || ancestors.includes(real)) return;
       const type = this.reader.typeOf(real);
-      if (type === "file" && files.push(file) > MAX_FILES)
-        throw new NoVerdictError(
-          `${shown(root)} has more than ${MAX_FILES} files: name the folders with the manifests`,
-        );
+      if (file !== root && isLeftOut(file, type === "folder")) return;
+      if (type === "file") files.push(file);
+      if (files.length > maxFiles)
+        throw new NoVerdictError(`${shown(root)} has more than ${maxFiles} files: name the folders with the manifests`);
       for (const name of type === "folder" ? this.reader.namesIn(real).sort() : [])
-        if (name !== "node_modules" && !isLeftOut(name)) await visit(path.join(file, name), [...ancestors, real]);
+        if (name !== "node_modules" && name !== ".git") await visit(path.join(file, name), [...ancestors, real]);
     };
     await visit(root, []);
     return files;
@@ -138,8 +108,8 @@ export class RevisionTree {
   }
 
   /** Copies a file or a folder to `target`, with the contents of links. */
-  async copy(root: string, target: string): Promise<void> {
-    const files = await this.listFiles(root);
+  async copy(root: string, target: string, isLeftOut?: FileFilter): Promise<void> {
+    const files = await this.listFiles(root, isLeftOut);
     for (const [i, content] of (await this.read(files)).entries()) {
       const copy = path.join(target, path.relative(root, files[i]));
       await mkdir(path.dirname(copy), { recursive: true });

@@ -1,10 +1,13 @@
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { ClusterOptions } from "../../cluster/options/index.js";
 import type { Finding } from "../../diagnosis/findings/finding.js";
 
 export interface PathCheckOptions {
-  /** A Git revision, or a folder with the old version of the path. */
+  /** A Git revision, an old copy or archive of the path, or the root of another checkout. */
   readonly against?: string | undefined;
+  /** Names of the objects and folders whose removal is intended. */
+  readonly allowRemoval?: readonly string[] | undefined;
   readonly namespace?: string | undefined;
   readonly release?: string | undefined;
   readonly valuesFiles: readonly string[];
@@ -19,13 +22,23 @@ export interface PathCheckOptions {
   onProgress(step: string): void;
 }
 
+/** One run of the command. */
+export interface PathRun {
+  /** The temporary folder. */
+  readonly scratch: string;
+  readonly options: PathCheckOptions;
+}
+
 /** What gets a cluster of its own. Paths are absolute. */
 export type CheckUnit =
   | { readonly type: "chart" | "kustomization"; readonly path: string }
   | { readonly type: "manifests"; readonly path: string; readonly files: readonly string[] };
 
 export interface DefinedObject {
+  /** Without nulls, which mean the same as leaving a field out. */
   readonly object: ConventionalObject & { readonly kind: string; readonly apiVersion: string };
+  /** With its nulls, which the API server may refuse. */
+  readonly written?: DefinedObject["object"];
   readonly file: string;
   readonly line?: number | undefined;
   /** Set if mockube has replaced an encrypted value or a variable. */
@@ -65,7 +78,13 @@ export interface ClusterNeed {
   readonly isNew?: boolean | undefined;
 }
 
-interface UncheckedPart {
+export interface NamedNeed extends ClusterNeed {
+  readonly user: NamedObject;
+  /** Set if a pod starts without it. */
+  readonly isOptional?: boolean | undefined;
+}
+
+export interface UncheckedPart {
   readonly what: string;
   readonly file?: string;
 }
@@ -77,15 +96,146 @@ export interface RenderNotes {
   readonly notChecked: UncheckedPart[];
 }
 
+/** The result of the first step. */
+export interface RenderedUnit extends RenderNotes {
+  readonly type: CheckUnit["type"];
+  /** As reports show it. */
+  readonly path: string;
+  readonly absolutePath: string;
+  /** The root of its Git repository. */
+  readonly repository?: string | undefined;
+  /** Where the old revision had it, if that was elsewhere. */
+  readonly formerPath?: string | undefined;
+  /** What the reader of the verdict must know about the old revision. */
+  readonly remark?: string | undefined;
+  /** Set if only the old revision has the unit. It lists the absolute paths of the unit and of its deleted ancestors. */
+  readonly deletedFolders?: readonly string[];
+  /** Maps the keys of the objects that another unit has taken over to that unit's path. */
+  readonly movedObjects?: ReadonlyMap<string, string>;
+  /** Undefined if it cannot be rendered. */
+  readonly current?: RenderedRevision | undefined;
+  /** Undefined without `against`, and if the unit is new. */
+  readonly old?: RenderedRevision | undefined;
+  /** Why there is no verdict, and what to do. */
+  readonly reason?: string;
+}
+
+export type Step =
+  | { readonly type: "install" | "upgrade" | "uninstall" | "restart" | "test" }
+  | { readonly type: "self-upgrade"; readonly version: string };
+
+/** A finding as the rehearsal has seen it. The judge decides by the fields, and never by the finding's words. */
+export interface ObservedFinding {
+  readonly finding: FileFinding;
+  /** Equal for the same problem at every step and in both revisions. */
+  readonly key: string;
+  /** Set if the finding's object is a stand-in. */
+  readonly isOfStandIn?: boolean;
+  /** The Secret whose value has changed, or the object that is missing. */
+  readonly subject?: NamedObject | undefined;
+  /** Set if mockube has invented a value of the subject, in either revision. */
+  readonly isSubjectInvented?: boolean;
+  readonly refusedFields?: readonly string[] | undefined;
+  /** The claims whose data it concerns. */
+  readonly claims?: readonly NamedObject[] | undefined;
+}
+
+/** What a step has left behind. */
+export interface StepOutcome {
+  /** The errors of Helm or kubectl. */
+  readonly refusals: readonly ObservedFinding[];
+  /** The cluster's own findings. */
+  readonly observations: readonly ObservedFinding[];
+  readonly unmetNeeds: readonly NamedNeed[];
+  readonly workloads: number;
+  /** The name of a webhook outside the cluster that has blocked a request. */
+  readonly unreachableWebhook?: string | undefined;
+}
+
+export interface StepRecord extends StepOutcome {
+  readonly step: Step;
+}
+
+/** A workload that names a claim. */
+export interface ClaimUser extends NamedObject {
+  /** Set for a Job, and for a pod that is meant to end. */
+  readonly isTransient?: boolean;
+}
+
+export interface StockedClaim {
+  /** Identifies the files of its volume. Undefined if it is not bound. */
+  readonly disk?: string | undefined;
+  readonly users: readonly ClaimUser[];
+  /** Set if a StatefulSet has created it. */
+  readonly template?: { readonly name: string; readonly set: NamedObject; readonly ordinal: number } | undefined;
+  /** Set if it ends with its pod. */
+  readonly isEphemeral?: boolean;
+  /** Set if it asks Helm, Flux or Argo CD not to delete it. */
+  readonly isProtected?: boolean;
+}
+
+/** An object of the rehearsal's cluster, at one moment. */
+export interface StockedObject {
+  readonly object: NamedObject;
+  readonly uid: string;
+  /** Changes with anything that a manifest can set. */
+  readonly digest: string;
+  readonly silencedCodes: readonly string[];
+  readonly claim?: StockedClaim;
+  readonly volume?: { readonly disk: string; readonly erasesWhenReleased: boolean; readonly isDoomed: boolean };
+  /** Set for a workload. `images` is by the names of its containers, and `pods` has the UIDs of those that keep running. */
+  readonly workload?: { readonly images: Readonly<Record<string, string>>; readonly pods: readonly string[] };
+  /** For a StatefulSet, its claim templates and the ordinals of its pods. `end` is the first that it lacks. */
+  readonly replicas?: { readonly templates: readonly string[]; readonly start: number; readonly end: number };
+}
+
+/** What the cluster has, apart from stand-ins and the objects that are being deleted. Both maps use `keyOfObject`. */
+export interface Inventory {
+  readonly objects: ReadonlyMap<string, StockedObject>;
+  /** For a claim, the workloads that have taken the place of those that ran on it. */
+  readonly successors: ReadonlyMap<string, readonly { readonly workload: NamedObject; readonly isCertain: boolean }[]>;
+}
+
+/** `replaced` means that it was deleted, and that another object has its name. */
+export type ObjectFate = "kept" | "changed" | "replaced" | "deleted";
+
+export interface UpgradeChange extends NamedObject {
+  readonly fate: ObjectFate;
+  /** Set if new pods have taken the place of running ones. */
+  readonly isRestarted?: true;
+  /** `from` is absent for a container that is added, and `to` for one that is removed. */
+  readonly images?: readonly { readonly container: string; readonly from?: string; readonly to?: string }[];
+}
+
+/** The result of the second step. */
+export interface Rehearsal {
+  /** The installation of the old revision, with its tests. */
+  readonly baseline?: StepOutcome | undefined;
+  /** What was deleted before the upgrade, so that it is created again. */
+  readonly replaced: readonly NamedObject[];
+  /** Empty if the old revision was refused. Nothing follows a step that was refused. */
+  readonly steps: readonly StepRecord[];
+  /** From before and after the upgrade, unless that was refused. */
+  readonly inventories?: { readonly before: Inventory; readonly after: Inventory } | undefined;
+  /** The custom objects whose CRD is a stand-in. */
+  readonly withoutSchema: readonly DefinedObject[];
+}
+
+/** The result of the third step. */
 export interface PathReport extends RenderNotes {
   readonly path: string;
   /** What was done, such as `upgraded`. */
-  readonly steps: string[];
-  objects: number;
-  workloads: number;
-  verdict: "passed" | "failed" | "none";
+  readonly steps: readonly string[];
+  readonly objects: number;
+  readonly workloads: number;
+  readonly remark?: string | undefined;
+  /** What the upgrade has done to each object of the old revision that it has not kept as it was. */
+  readonly changes: readonly UpgradeChange[];
+  /** The removals that were acknowledged, each with the flag or the trailer that did so. */
+  readonly allowedRemovals: readonly { readonly what: string; readonly by: string }[];
+  readonly verdict: "passed" | "failed" | "none";
   /** Why there is no verdict, and what to do. */
-  reason?: string;
+  readonly reason?: string;
 }
 
 /** Says what is missing for a verdict, and what to do. */

@@ -1,7 +1,7 @@
 /** Rehearses upgrades with the real Helm and kubectl, and with the commands of docs/helm.md. */
 
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, truncateSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { FileFinding, PathReport } from "../../../testing/check/types.js";
@@ -187,8 +187,19 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a chart", ()
       "chart/values.schema.json": '{"examples": {}}',
       "chart/crds/shop.yaml": crd,
     });
-    expect((await project.check("chart")).stdout).toMatch(/^error: chart\/values.schema.json: /);
+    expect((await project.check("chart")).stdout).toMatch(/^error: chart\/values.schema.json: /m);
     expect(await project.check("chart --skip-schema-validation --skip-crds")).toMatchObject({ code: 0 });
+  });
+
+  it("gives no verdict for a huge file, unless Helm ignores it", async () => {
+    const project = createProject({ ...chart(deployment()), "chart/disk.img": "" });
+    truncateSync(`${project.folder}/chart/disk.img`, 33 * 2 ** 20);
+    expect(await project.check("chart")).toMatchObject({
+      code: 2,
+      stdout: expect.stringContaining("chart/disk.img is larger than 32 MiB"),
+    });
+    project.write({ "chart/.helmignore": "*.img\n" });
+    expect((await project.check("chart")).code).toBe(0);
   });
 
   it("fails for a hook that never ends", async () => {
@@ -206,7 +217,7 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a chart", ()
       /a host is needed\n {2}Pass the values with -f or --set/,
     ],
     ["no objects", chart("{{ if .Values.enabled }}{{ end }}"), 2, /nothing to check/],
-    ["a broken template", chart("a: 1\n{{ end }}"), 1, /^error: chart\/templates\/all.yaml: helm: .*unexpected/],
+    ["a broken template", chart("a: 1\n{{ end }}"), 1, /^error: chart\/templates\/all.yaml: helm: .*unexpected/m],
   ])("does not pass with %s", async (_, files, code, message) => {
     expect(await createProject(files).check("chart")).toMatchObject({ code, stdout: expect.stringMatching(message) });
   });
@@ -234,10 +245,32 @@ describe.runIf(hasTool("kubectl"))("the check of kustomizations and manifests", 
   it("is a step of the GitHub action, with its exit code", () => {
     const { steps } = parse(readFileSync(new URL("../../../action.yml", import.meta.url), "utf8")).runs;
     const { folder } = createProject({ "my app/app.yaml": deployment() });
-    const env = { ...process.env, PATH: `${buildOnce()}:${process.env.PATH}` };
+    const env = { ...process.env, GITHUB_STEP_SUMMARY: undefined, PATH: `${buildOnce()}:${process.env.PATH}` };
     const exitCodeFor = (ARGS: string) =>
       spawnSync("bash", ["-eo", "pipefail", "-c", steps.at(-1).run], { cwd: folder, env: { ...env, ARGS } }).status;
     expect(["'my app' -n shop", "my*"].map(exitCodeFor)).toEqual([0, 2]);
+  });
+
+  it("says what the upgrade does as the guide shows, also in a file and in the job's summary", async () => {
+    const project = createProject({
+      "old/app.yaml": [deployment({ name: "app", image: "nginx:1.27" }), manifest("v1", "ConfigMap", "legacy")],
+      "new/app.yaml": deployment({ name: "app", image: "nginx:1.28" }),
+      "summary.md": "Earlier text\n",
+    });
+    const env = { GITHUB_ACTIONS: "true", GITHUB_STEP_SUMMARY: "summary.md" };
+    const { stdout } = await project.check("new --against old --markdown report.md", { env });
+    expect(stdout).toContain(`environment local)\n${blockOfGuide("text changes")}\n`);
+    const markdown = readFileSync(`${project.folder}/report.md`, "utf8");
+    expect(markdown).toContain(blockOfGuide("text changes"));
+    expect(readFileSync(`${project.folder}/summary.md`, "utf8")).toBe(`Earlier text\n${markdown}`);
+  });
+
+  it("masks the value of a Secret that an error of kubectl quotes", async () => {
+    const secret = manifest("v1", "Secret", "db", { stringData: { password: "tea and cake" } });
+    const labelled = named(manifest("v1", "ConfigMap", "a"), "a", { labels: { password: "tea and cake" } });
+    const { stdout } = await createProject({ "app.yaml": [secret, labelled] }).check("app.yaml");
+    expect(stdout).toMatch(/^error: .*Invalid value: "\*\*\*"/m);
+    expect(stdout).not.toContain("tea and cake");
   });
 
   it("takes a folder as the old version", async () => {
@@ -247,6 +280,24 @@ describe.runIf(hasTool("kubectl"))("the check of kustomizations and manifests", 
       expect.stringMatching(/new\/app.yaml: .*podManagementPolicy.*RefusedUpdate/),
     ]);
     expect(code).toBe(1);
+  });
+
+  it("excuses an inherited crash whose pod has another name, but not a new one under a similar name", async () => {
+    const backup = (name: string, text: string, image = "busybox") => {
+      const object = deployment({ ...script(text), image });
+      return JSON.parse(JSON.stringify(object).replaceAll('"shop"', JSON.stringify(name)));
+    };
+    const project = createProject({
+      "old/app.yaml": [backup("backup-mssql", "exit 3"), backup("backup-pgsql", "sleep infinity")],
+      "new/app.yaml": [backup("backup-mssql", "exit 3", "busybox:1.37"), backup("backup-pgsql", "exit 3")],
+    });
+    const { findings }: { findings: FileFinding[] } = JSON.parse(
+      (await project.check("new --against old --timeout 30s --json")).stdout,
+    );
+    const namesWith = (wanted: string) =>
+      new Set(findings.filter(({ severity }) => severity === wanted).map(({ object }) => object.name));
+    expect(namesWith("error")).toEqual(new Set(["backup-pgsql"]));
+    expect(namesWith("warning")).toEqual(new Set(["backup-mssql"]));
   });
 
   it("reports only the refusal if an upgrade is applied in part", async () => {
@@ -285,7 +336,7 @@ describe.runIf(hasTool("kubectl"))("the check of kustomizations and manifests", 
     const project = createProject({ "README.md": "" }).commitAndChange({ "k8s/app.yaml": deployment() });
     expect(await project.check("k8s --against HEAD")).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining("k8s: new since HEAD, installed\n"),
+      stdout: expect.stringContaining("steps: new since HEAD, installed\n"),
     });
   });
 
