@@ -10,7 +10,8 @@ import { UserError } from "../../host/user-error.js";
 import { formatAnnotations, formatReports, overallVerdict } from "../../testing/check/format.js";
 import { checkPaths } from "../../testing/check/index.js";
 import { formatMarkdown } from "../../testing/check/markdown.js";
-import type { PathCheckOptions, PathReport } from "../../testing/check/types.js";
+import type { PathReport } from "../../testing/check/record.js";
+import type { PathCheckOptions } from "../../testing/check/types.js";
 import { green, print, printJson, printProgress, printStderr, red, warn } from "../output/print.js";
 
 export interface PathCheckRequest extends Omit<PathCheckOptions, "cluster" | "onProgress"> {

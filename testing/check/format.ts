@@ -2,7 +2,8 @@
 import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { formatFindings, pluralize } from "../../diagnosis/check/report.js";
 import { formatList, formatTarget, NOT_RUN } from "../../diagnosis/findings/finding.js";
-import type { ClusterNeed, PathReport, UpgradeChange } from "./types.js";
+import type { PathReport, UpgradeChange } from "./record.js";
+import type { ClusterNeed } from "./types.js";
 
 const SEVERITIES = ["error", "warning", "note"];
 

@@ -4,9 +4,10 @@ import { getBuiltInKinds } from "../../api/kinds/releases/kinds.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 import { type CheckedUnit, judge } from "./judge.js";
 import { mayHoldData, withMoves } from "./moves.js";
+import type { PathReport } from "./record.js";
 import { rehearse } from "./rehearsal.js";
 import { type RenderedPath, renderPath } from "./render.js";
-import { NoVerdictError, type PathCheckOptions, type PathReport, type PathRun, type RenderedUnit } from "./types.js";
+import { NoVerdictError, type PathCheckOptions, type PathRun, type RenderedUnit } from "./types.js";
 
 function needsRehearsal({ current, old, reason, deletedFolders }: RenderedUnit): boolean {
   if (reason || !current) return false;

@@ -35,7 +35,8 @@ import { isLongRunning } from "../../diagnosis/records/volumes/records.js";
 import { erasesWhenReleased, fateOf } from "../../diagnosis/storage/fate.js";
 import { nameOf } from "./needs.js";
 import { isProtected } from "./protection.js";
-import type { ClaimUser, Inventory, RenderedRevision, StockedClaim, StockedObject } from "./types.js";
+import type { ClaimUser, Inventory, StockedClaim, StockedObject } from "./record.js";
+import type { RenderedRevision } from "./types.js";
 
 type ClaimUse = Pick<StockedClaim, "template"> & { readonly claim: NamedObject; readonly user: ClaimUser };
 

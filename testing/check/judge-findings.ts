@@ -4,8 +4,9 @@ import type { FindingCode } from "../../diagnosis/findings/codes.js";
 import { formatList, keyOfObject, NOT_RUN } from "../../diagnosis/findings/finding.js";
 import { createFinding, createLocator } from "./findings.js";
 import { createContradictionFinder, indexOf, nameOf } from "./needs.js";
+import type { ObservedFinding, Rehearsal, Step, StepOutcome } from "./record.js";
 import { describeStep } from "./steps.js";
-import type { FileFinding, ObservedFinding, Rehearsal, RenderedRevision, Step, StepOutcome } from "./types.js";
+import type { FileFinding, RenderedRevision } from "./types.js";
 
 /** An observation with the step at which it first appeared. */
 interface Sighting extends ObservedFinding {

@@ -15,6 +15,7 @@ import {
   typeOf,
 } from "./needs.js";
 import { listNodeNeeds } from "./nodes.js";
+import type { ObservedFinding, PathReport, Rehearsal } from "./record.js";
 import { reportRemovals } from "./removal-findings.js";
 import { listRemovals, type Removal } from "./removals.js";
 import { listProvisionerNeeds } from "./stand-ins.js";
@@ -23,10 +24,7 @@ import type {
   ClusterNeed,
   FileFinding,
   NamedNeed,
-  ObservedFinding,
   PathCheckOptions,
-  PathReport,
-  Rehearsal,
   RenderedRevision,
   RenderedUnit,
   UncheckedPart,

@@ -1,6 +1,6 @@
 /** Accounts for each object that the old revision has installed. Pure. */
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
-import type { Inventory, ObjectFate, StockedObject, UpgradeChange } from "./types.js";
+import type { Inventory, ObjectFate, StockedObject, UpgradeChange } from "./record.js";
 
 export interface LedgerEntry extends StockedObject {
   readonly fate: ObjectFate;

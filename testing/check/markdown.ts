@@ -1,7 +1,7 @@
 /** Formats the reports of paths for a pull request. A stranger's text appears only in code blocks. Pure. */
 import { shorten } from "../../api/machinery/shorten.js";
 import { formatPathReport, formatTotal, type ReportStyle, VERDICT_ORDER } from "./format.js";
-import type { PathReport } from "./types.js";
+import type { PathReport } from "./record.js";
 
 /** GitHub accepts a comment of 65,536 characters. */
 const MAX_LENGTH = 60_000;

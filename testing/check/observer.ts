@@ -14,15 +14,9 @@ import { GeneratedNames } from "./generated-names.js";
 import { takeInventory } from "./inventory.js";
 import { indexOf } from "./needs.js";
 import { causeOf, withoutCommands } from "./phrases.js";
+import type { Inventory, ObservedFinding, StepOutcome } from "./record.js";
 import type { StandIns } from "./stand-ins.js";
-import type {
-  FileFinding,
-  Inventory,
-  ObservedFinding,
-  PathCheckOptions,
-  RenderedRevision,
-  StepOutcome,
-} from "./types.js";
+import type { FileFinding, PathCheckOptions, RenderedRevision } from "./types.js";
 
 /** Source: the error of the API server's webhook client. */
 const UNREACHABLE_WEBHOOK = /failed calling webhook "([^"]*)".*network is unreachable/;

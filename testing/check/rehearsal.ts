@@ -17,19 +17,10 @@ import { type Installer, install, listReplaced, runHelm, uninstall } from "./ins
 import { isCustom, listForeignObjects, nameOf } from "./needs.js";
 import { planNodePools } from "./nodes.js";
 import { Observer } from "./observer.js";
+import type { Rehearsal, Step, StepOutcome, StepRecord } from "./record.js";
 import { StandIns } from "./stand-ins.js";
 import { describeStep } from "./steps.js";
-import type {
-  FileFinding,
-  PathCheckOptions,
-  PathRun,
-  Rehearsal,
-  RenderedRevision,
-  RenderedUnit,
-  Step,
-  StepOutcome,
-  StepRecord,
-} from "./types.js";
+import type { FileFinding, PathCheckOptions, PathRun, RenderedRevision, RenderedUnit } from "./types.js";
 
 interface Stage {
   readonly installer: Installer;

@@ -5,8 +5,9 @@ import { type Allowances, groupNameOf } from "./allowances.js";
 import { createFinding } from "./findings.js";
 import { withFact } from "./judge-findings.js";
 import { indexOf } from "./needs.js";
+import type { ObservedFinding } from "./record.js";
 import { LOSS_CODES, type Removal } from "./removals.js";
-import type { FileFinding, ObservedFinding, RenderedUnit } from "./types.js";
+import type { FileFinding, RenderedUnit } from "./types.js";
 
 const DELETIONS: Readonly<Record<string, string>> = {
   CustomResourceDefinition: "the upgrade deletes this CRD, and with it every object of its kind in the cluster",

@@ -4,7 +4,8 @@ import { keyOfObject } from "../../diagnosis/findings/finding.js";
 import type { RehearsedRevisions } from "./judge-findings.js";
 import { compileLedger, type LedgerEntry } from "./ledger.js";
 import { indexOf, isCustom, mentions, nameOf } from "./needs.js";
-import type { ClaimUser, Inventory, ObservedFinding, RenderedRevision, StockedClaim, StockedObject } from "./types.js";
+import type { ClaimUser, Inventory, ObservedFinding, StockedClaim, StockedObject } from "./record.js";
+import type { RenderedRevision } from "./types.js";
 
 export interface Removal {
   readonly object: NamedObject;

@@ -1,5 +1,5 @@
 /** Words the steps of a rehearsal. Pure. */
-import type { Step } from "./types.js";
+import type { Step } from "./record.js";
 
 const NAMES = {
   install: "installed",

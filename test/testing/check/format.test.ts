@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { formatReports } from "../../../testing/check/format.js";
 import { formatMarkdown } from "../../../testing/check/markdown.js";
-import type { PathReport } from "../../../testing/check/types.js";
+import type { PathReport } from "../../../testing/check/record.js";
 import { seen } from "./records.js";
 
 const STYLE = { platform: "here" };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type CheckedUnit, judge as judgeAll, type Policy } from "../../../testing/check/judge.js";
-import type { ObservedFinding, PathReport } from "../../../testing/check/types.js";
+import type { ObservedFinding, PathReport } from "../../../testing/check/record.js";
 import { deployment, manifest } from "../../diagnosis/support.js";
 import { outcome, POLICY, revision, seen, step, upgraded } from "./records.js";
 

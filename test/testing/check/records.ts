@@ -2,14 +2,8 @@
 import path from "node:path";
 import { KINDS } from "../../../api/kinds/registry.js";
 import type { CheckedUnit, Policy } from "../../../testing/check/judge.js";
-import type {
-  FileFinding,
-  ObservedFinding,
-  RenderedRevision,
-  Step,
-  StepOutcome,
-  StepRecord,
-} from "../../../testing/check/types.js";
+import type { ObservedFinding, Step, StepOutcome, StepRecord } from "../../../testing/check/record.js";
+import type { FileFinding, RenderedRevision } from "../../../testing/check/types.js";
 import { deployment } from "../../diagnosis/support.js";
 
 export const POLICY: Policy = {

@@ -10,7 +10,7 @@ import type {
   PathReport,
   StockedClaim,
   StockedObject,
-} from "../../../testing/check/types.js";
+} from "../../../testing/check/record.js";
 import { deployment, manifest } from "../../diagnosis/support.js";
 import { outcome, POLICY, revision, seen, step, upgraded } from "./records.js";
 

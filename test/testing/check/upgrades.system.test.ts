@@ -4,7 +4,8 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, truncateSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import type { FileFinding, PathReport } from "../../../testing/check/types.js";
+import type { PathReport } from "../../../testing/check/record.js";
+import type { FileFinding } from "../../../testing/check/types.js";
 import { buildOnce } from "../../cli/mockube.js";
 import { edited } from "../../diagnosis/data/support.js";
 import {

@@ -1,0 +1,121 @@
+/** What a rehearsal records, and the report that the judge makes of it. */
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import type { DefinedObject, FileFinding, NamedNeed, RenderNotes } from "./types.js";
+
+export type Step =
+  | { readonly type: "install" | "upgrade" | "uninstall" | "restart" | "test" }
+  | { readonly type: "self-upgrade"; readonly version: string };
+
+/** A finding as the rehearsal has seen it. The judge decides by the fields, and never by the finding's words. */
+export interface ObservedFinding {
+  readonly finding: FileFinding;
+  /** Equal for the same problem at every step and in both revisions. */
+  readonly key: string;
+  /** Set if the finding's object is a stand-in. */
+  readonly isOfStandIn?: boolean;
+  /** The Secret whose value has changed, or the object that is missing. */
+  readonly subject?: NamedObject | undefined;
+  /** Set if mockube has invented a value of the subject, in either revision. */
+  readonly isSubjectInvented?: boolean;
+  readonly refusedFields?: readonly string[] | undefined;
+  /** The claims whose data it concerns. */
+  readonly claims?: readonly NamedObject[] | undefined;
+}
+
+/** What a step has left behind. */
+export interface StepOutcome {
+  /** The errors of Helm or kubectl. */
+  readonly refusals: readonly ObservedFinding[];
+  /** The cluster's own findings. */
+  readonly observations: readonly ObservedFinding[];
+  readonly unmetNeeds: readonly NamedNeed[];
+  readonly workloads: number;
+  /** The name of a webhook outside the cluster that has blocked a request. */
+  readonly unreachableWebhook?: string | undefined;
+}
+
+export interface StepRecord extends StepOutcome {
+  readonly step: Step;
+}
+
+/** A workload that names a claim. */
+export interface ClaimUser extends NamedObject {
+  /** Set for a Job, and for a pod that is meant to end. */
+  readonly isTransient?: boolean;
+}
+
+export interface StockedClaim {
+  /** Identifies the files of its volume. Undefined if it is not bound. */
+  readonly disk?: string | undefined;
+  readonly users: readonly ClaimUser[];
+  /** Set if a StatefulSet has created it. */
+  readonly template?: { readonly name: string; readonly set: NamedObject; readonly ordinal: number } | undefined;
+  /** Set if it ends with its pod. */
+  readonly isEphemeral?: boolean;
+  /** Set if it asks Helm, Flux or Argo CD not to delete it. */
+  readonly isProtected?: boolean;
+}
+
+/** An object of the rehearsal's cluster, at one moment. */
+export interface StockedObject {
+  readonly object: NamedObject;
+  readonly uid: string;
+  /** Changes with anything that a manifest can set. */
+  readonly digest: string;
+  readonly silencedCodes: readonly string[];
+  readonly claim?: StockedClaim;
+  readonly volume?: { readonly disk: string; readonly erasesWhenReleased: boolean; readonly isDoomed: boolean };
+  /** Set for a workload. `images` is by the names of its containers, and `pods` has the UIDs of those that keep running. */
+  readonly workload?: { readonly images: Readonly<Record<string, string>>; readonly pods: readonly string[] };
+  /** For a StatefulSet, its claim templates and the ordinals of its pods. `end` is the first that it lacks. */
+  readonly replicas?: { readonly templates: readonly string[]; readonly start: number; readonly end: number };
+}
+
+/** What the cluster has, apart from stand-ins and the objects that are being deleted. Both maps use `keyOfObject`. */
+export interface Inventory {
+  readonly objects: ReadonlyMap<string, StockedObject>;
+  /** For a claim, the workloads that have taken the place of those that ran on it. */
+  readonly successors: ReadonlyMap<string, readonly { readonly workload: NamedObject; readonly isCertain: boolean }[]>;
+}
+
+/** `replaced` means that it was deleted, and that another object has its name. */
+export type ObjectFate = "kept" | "changed" | "replaced" | "deleted";
+
+export interface UpgradeChange extends NamedObject {
+  readonly fate: ObjectFate;
+  /** Set if new pods have taken the place of running ones. */
+  readonly isRestarted?: true;
+  /** `from` is absent for a container that is added, and `to` for one that is removed. */
+  readonly images?: readonly { readonly container: string; readonly from?: string; readonly to?: string }[];
+}
+
+/** The result of the second step. */
+export interface Rehearsal {
+  /** The installation of the old revision, with its tests. */
+  readonly baseline?: StepOutcome | undefined;
+  /** What was deleted before the upgrade, so that it is created again. */
+  readonly replaced: readonly NamedObject[];
+  /** Empty if the old revision was refused. Nothing follows a step that was refused. */
+  readonly steps: readonly StepRecord[];
+  /** From before and after the upgrade, unless that was refused. */
+  readonly inventories?: { readonly before: Inventory; readonly after: Inventory } | undefined;
+  /** The custom objects whose CRD is a stand-in. */
+  readonly withoutSchema: readonly DefinedObject[];
+}
+
+/** The result of the third step. */
+export interface PathReport extends RenderNotes {
+  readonly path: string;
+  /** What was done, such as `upgraded`. */
+  readonly steps: readonly string[];
+  readonly objects: number;
+  readonly workloads: number;
+  readonly remark?: string | undefined;
+  /** What the upgrade has done to each object of the old revision that it has not kept as it was. */
+  readonly changes: readonly UpgradeChange[];
+  /** The removals that were acknowledged, each with the flag or the trailer that did so. */
+  readonly allowedRemovals: readonly { readonly what: string; readonly by: string }[];
+  readonly verdict: "passed" | "failed" | "none";
+  /** Why there is no verdict, and what to do. */
+  readonly reason?: string;
+}
