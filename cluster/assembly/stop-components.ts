@@ -145,6 +145,7 @@ const CAUSES: Readonly<Record<KilledContainer["cause"], string>> = {
   gracePeriod: "its terminationGracePeriodSeconds had passed",
   limit: "the limit of --shutdown-seconds (shutdownSeconds) was reached",
   cutShort: "it did not stop within two seconds",
+  noVolume: "a program without a writable volume has only two seconds to stop",
   outside: "something else sent it SIGKILL, or the command that started it has ended",
 };
 
@@ -159,12 +160,19 @@ function describeKills(killed: readonly KilledContainer[]): string | undefined {
   return list.size > 0 ? `${[...list].join("; ")}. Data that was not yet written to a volume is lost` : undefined;
 }
 
+/** Such a program may have been writing to the user's own files. */
+function describeKillsWithoutVolume(killed: readonly KilledContainer[]): string | undefined {
+  const pods = killed.filter(({ cause }) => cause === "noVolume").map(({ podName }) => podName);
+  return pods.length > 0 ? `these pods were killed, because ${CAUSES.noVolume}: ${formatPods(pods)}` : undefined;
+}
+
 /** Returns undefined if nothing was lost or interrupted. */
 export function describeDataLoss({ unsaved, killed, uninitialised, notices }: StoppedPods): DataLoss | undefined {
   const writers = killed.filter(({ hasData }) => hasData);
   const parts = [
     describeUnsavedData(unsaved),
     describeKills(writers),
+    describeKillsWithoutVolume(killed),
     ...describeCutStarts(uninitialised, "stopped"),
     ...notices,
   ].filter((part) => part !== undefined);

@@ -2,14 +2,15 @@
 
 import { isKind } from "../../api/kinds/conventions.js";
 import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import { podReadyTime } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { findChains, findRootCauses } from "../causes/index.js";
 import { mayEndInTime } from "../causes/timers.js";
-import { activeContainersOf } from "../containers/inspected.js";
+import { activeContainersOf, containersOf } from "../containers/inspected.js";
 import type { CheckContext } from "../context.js";
 import { keyOfObject } from "../findings/finding.js";
-import type { CheckSubject } from "../objects/workloads.js";
+import { type CheckSubject, podsOf } from "../objects/workloads.js";
 import { isSilenced, listSubjects } from "../rules/index.js";
 import { checkLiveness } from "../rules/liveness.js";
 import { isPending, workloadToCheck } from "../rules/readiness.js";
@@ -46,6 +47,15 @@ export function findNewlyReady(
   return subjects.find((subject) => context.now() - readySince(context, subject) < minUptimeMs + ROUNDING_MS);
 }
 
+/** Whether each pod of the workload stays, and has a container whose mapped program cannot run. */
+function isHeld(context: CheckContext, subject: CheckSubject): boolean {
+  const pods = podsOf(context.informers, subject);
+  const staysHeld = (pod: Pod): boolean =>
+    !pod.metadata.deletionTimestamp &&
+    containersOf(pod).some(({ container }) => context.standInOf(pod.metadata.uid ?? "", container.name)?.hold);
+  return pods.length > 0 && pods.every(staysHeld);
+}
+
 /**
  * `minUptimeMs` is how long every container must have been running since the last workload became ready: it can be ready
  * for a moment and then crash.
@@ -58,7 +68,7 @@ export function isSettled(context: CheckContext, namespace: string | undefined, 
     const isUnneededClaim =
       ref.kind === "PersistentVolumeClaim" &&
       isSilenced(context, { severity: "error", code: "UnboundClaim", object: ref });
-    if (!isUnneededClaim && isPending(context, subject)) return false;
+    if (!isUnneededClaim && isPending(context, subject) && !isHeld(context, subject)) return false;
   }
 
   const now = context.now();

@@ -25,8 +25,8 @@ export const REAL_PROGRAMS: Readonly<Record<string, string>> = {
   "container {0} of {1} is not started, because {2}": "{1}의 컨테이너 {0}은(는) 시작되지 않습니다. {2}",
   "it ran a local program when the cluster was kept, and this start has no mapping for its image":
     "클러스터를 보관할 때 로컬 프로그램을 실행하고 있었는데, 이번 시작에는 그 이미지의 매핑이 없습니다",
-  "image {0} is mapped on the host's network, where a fork cannot run its program. Set network to pod, which needs Linux, or use a cluster that is not a fork, such as that of mockube exec":
-    "이미지 {0}은(는) 호스트 네트워크에 매핑되어 있어서 포크에서는 그 프로그램을 실행할 수 없습니다. network를 pod로 설정하거나(Linux 필요), mockube exec의 클러스터처럼 포크가 아닌 클러스터를 사용하세요",
+  "image {0} is mapped on the host's network, where a fork cannot run its program. Set network to pod, which needs Linux with user namespaces, or use a cluster that is not a fork, such as that of mockube exec":
+    "이미지 {0}은(는) 호스트 네트워크에 매핑되어 있어서 포크에서는 그 프로그램을 실행할 수 없습니다. network를 pod로 설정하거나(사용자 네임스페이스를 쓸 수 있는 Linux 필요), mockube exec의 클러스터처럼 포크가 아닌 클러스터를 사용하세요",
   "image {0} is mapped by mockube run, which does not serve forks. Map it with the run option instead":
     "이미지 {0}은(는) mockube run으로 매핑되어 있으며, 이 명령은 포크에 적용되지 않습니다. 대신 run 옵션으로 매핑하세요",
   "this machine cannot give image {0} the pod's network: {1}":

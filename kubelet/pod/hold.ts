@@ -13,7 +13,7 @@ export function explainHold(hold: ImageHold): Phrase {
     case "keptWithoutMapping":
       return say`it ran a local program when the cluster was kept, and this start has no mapping for its image`;
     case "forkOfHostNetwork":
-      return say`image ${hold.image} is mapped on the host's network, where a fork cannot run its program. Set network to pod, which needs Linux, or use a cluster that is not a fork, such as that of mockube exec`;
+      return say`image ${hold.image} is mapped on the host's network, where a fork cannot run its program. Set network to pod, which needs Linux with user namespaces, or use a cluster that is not a fork, such as that of mockube exec`;
     case "forkOfRunCommand":
       return say`image ${hold.image} is mapped by mockube run, which does not serve forks. Map it with the run option instead`;
     case "noPodNetwork":

@@ -27,7 +27,7 @@ export interface StoppingContainer {
 
 export interface KilledContainer extends Pick<StoppingContainer, "podName" | "hasData"> {
   /** Why the container was killed. `limit` is the time limit of the whole stop. */
-  readonly cause: "ignoredSignal" | "gracePeriod" | "limit" | "cutShort" | "outside";
+  readonly cause: "ignoredSignal" | "gracePeriod" | "limit" | "cutShort" | "noVolume" | "outside";
 }
 
 interface ContainerStopTerms extends GracefulStopTerms {

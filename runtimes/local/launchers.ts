@@ -141,6 +141,7 @@ export class Launchers {
       if (stopping?.isOutOfReach) return [];
       const isKilled = (await waitForLauncher(exited)) && (await exited) === SIGKILL_EXIT_CODE;
       if (!isKilled || stopping?.hasExpectedKill) return [];
+      if (isGraceful && !isWriter(container)) return [{ podName, hasData: false, cause: "noVolume" }];
       return [{ podName, hasData: isWriter(container), cause: stopping ? "outside" : "cutShort" }];
     };
     return {

@@ -36,6 +36,17 @@ function compareServers(before: Buffer, after: Buffer, runsServers: ReadonlyMap<
   };
 }
 
+const CURRENT_CONTEXT = /\bcurrent-context["']?[ \t]*:[ \t]*["']?([^\s"',}]+)/;
+
+const currentContextIn = (content: Buffer): string | undefined => CURRENT_CONTEXT.exec(decodeText(content))?.[1];
+
+/** A merge that keeps the user's entries still leaves kubectl on a cluster that is about to end. */
+function listLostContext(before: Buffer, after: Buffer, runsContext: string | undefined): string[] {
+  const old = currentContextIn(before);
+  const isReplaced = old && runsContext && old !== runsContext && currentContextIn(after) === runsContext;
+  return isReplaced ? [`the current context ${old}`] : [];
+}
+
 /** Returns a sentence with the outcome. */
 function saveBeside(file: string, content: Buffer): string {
   const time = new Date().toISOString().replace(/[-:]|\..*/g, "");
@@ -58,6 +69,7 @@ export function watchKubeconfigs(
   const watched = files.filter((file) => !ofOuterRun.includes(file));
   const contents = new Map(watched.map((file) => [file, readSmallBytes(file)]));
   const runsServers = new Map(kubeconfigFiles(kubeconfig).flatMap(serversIn));
+  const runsContext = kubeconfigFiles(kubeconfig).map(readSmallBytes).map(currentContextIn).find(Boolean);
 
   function listChanged() {
     return [...contents]
@@ -73,10 +85,11 @@ export function watchKubeconfigs(
         if (lost.length === 0 && !hasGainedTemporary) contents.set(file, now);
     },
     saveReplaced() {
-      for (const { file, before, lost, hasGainedTemporary } of listChanged()) {
-        if (lost.length === 0 || !hasGainedTemporary) continue;
+      for (const { file, before, now, lost, hasGainedTemporary } of listChanged()) {
+        const replaced = lost.length > 0 ? lost : listLostContext(before, now, runsContext);
+        if (replaced.length === 0 || !hasGainedTemporary) continue;
         contents.delete(file);
-        const fact = `during this run, a temporary cluster has replaced ${lost.join(", ")} in your kubeconfig, ${file}`;
+        const fact = `during this run, a temporary cluster has replaced ${replaced.join(", ")} in your kubeconfig, ${file}`;
         const outcome = saveBeside(file, before);
         process.stderr.write(`mockube: ${escapeControlCharacters(`${fact}. ${outcome}`)}\n`);
       }

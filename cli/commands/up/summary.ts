@@ -120,7 +120,7 @@ function addressLines(cluster: Cluster, flags: UpFlags, pageUrl: string | undefi
   }
   if (flags.realImages?.length) lines.push(line("real images", flags.realImages.join(", ")));
   for (const { image, command, network } of (flags.run ?? []).map(summarizeMapping))
-    lines.push(line("image", `${image} runs ${command[0]}, on the ${network}'s network`));
+    lines.push(line("image", `${image} is mapped to ${command[0]}, on the ${network}'s network`));
   return lines;
 }
 

@@ -92,7 +92,7 @@ function chooseView(start: LocalStart, image: RunImage, plan: CommandPlan, progr
   // The arguments often start the user's own server, whose edits and files would otherwise be missed without a word.
   const isOnlyForArguments = isUsersCommand(plan, argv, container, { ...checks, namesProgram: () => false });
   if (!isOnlyForArguments || settings.cwdAccess !== undefined) return view;
-  const notice = `the arguments of container ${image.container} name a program, so it gets a private view of your files, in which it may miss your edits. To let it work in ${settings.cwd}, set cwdAccess (--cwd-access) to write. If they start your own server, ${MAKE_IT_OWN_COMMAND}`;
+  const notice = `the arguments of container ${image.container} name a program, so it gets a private view of your files, in which it may miss your edits. To let it change or delete files in ${settings.cwd}, set cwdAccess (--cwd-access) to write. If they start your own server, ${MAKE_IT_OWN_COMMAND}`;
   return { ...view, notice };
 }
 

@@ -7,6 +7,8 @@ import type { PrivateWrites } from "./private-writes.js";
 const POLL_MS = 1000;
 const MAX_NAMES = 5;
 
+const ALLOW_WRITES =
+  "set cwdAccess (--cwd-access) to write, which lets the commands of manifests change or delete anything in that folder";
 export const MAKE_IT_OWN_COMMAND = "put the whole command into yours, and set args to false (--no-args)";
 
 const formatFiles = (files: readonly string[]): string =>
@@ -31,12 +33,19 @@ export function reportDiscardedFiles({ container, settings }: LocalStart, writes
   }
 
   function reportNewFiles(): void {
-    const files = writes.list().filter((file) => !seen.has(file));
-    const inProject = files.filter(isInProject);
-    const elsewhere = files.filter((file) => !isInProject(file));
-    report(inProject, "set cwdAccess (--cwd-access) to write, which lets the commands of manifests change that folder");
+    const changes = writes.list().filter((change) => !seen.has(JSON.stringify(change)));
+    const deleted = changes.filter(({ isDeletion }) => isDeletion).map(({ file }) => file);
+    const written = changes.filter(({ isDeletion }) => !isDeletion).map(({ file }) => file);
+    const inProject = written.filter(isInProject);
+    const elsewhere = written.filter((file) => !isInProject(file));
+    // A deletion gets no remedy, because following one would delete the user's files.
+    if (deleted.length > 0)
+      settings.warn(
+        `a command of pod ${container.pod} deleted ${formatFiles(deleted)}, but only in its private view. Your files are unchanged`,
+      );
+    report(inProject, ALLOW_WRITES);
     report(elsewhere, `write to a volume, or ${MAKE_IT_OWN_COMMAND}`);
-    for (const file of files) seen.add(file);
+    for (const change of changes) seen.add(JSON.stringify(change));
   }
 
   const timer = setInterval(() => {

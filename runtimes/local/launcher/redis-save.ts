@@ -109,7 +109,9 @@ async function saveSnapshot(call: Call, volume: string | undefined): Promise<Sav
   }
   if (!reply.isError || isLoading(reply)) return undefined;
   const reason = `the server answered SAVE with "${reply.text}"`;
-  return REFUSAL.test(reply.text) ? { reason, wasNotAsked: true } : { reason: reason + describeFreeSpace(volume) };
+  return REFUSAL.test(reply.text)
+    ? { reason, wasNotAsked: true }
+    : { reason: `${reason}${describeFreeSpace(volume)}; its log may say more` };
 }
 
 /** A server keeps an acknowledged write in memory for as long as it cannot append it. */

@@ -73,7 +73,7 @@ describe.skipIf(!hasNamespaces())("a graceful stop", () => {
     expect(lines.filter((line) => /^(hook|slow|sidecar)/.test(line))).toEqual(["hook", "slow saved", "sidecar saved"]);
     expect(notices).toEqual([
       "waiting up to 90 s for these pods to stop: default/deaf, default/frozen, default/slow, default/stopped, default/wrapper",
-      "pod default/deaf was killed, because its terminationGracePeriodSeconds had passed. Data that was not yet written to a volume is lost",
+      "pod default/deaf was killed, because its terminationGracePeriodSeconds had passed. Data that was not yet written to a volume is lost. these pods were killed, because a program without a writable volume has only two seconds to stop: default/stateless",
     ]);
 
     const resumed = (await start({}, options)).cluster;
@@ -202,7 +202,7 @@ describe.each([
     expect((await down("GET")).body.message).toContain("waiting for these pods to save their keys: default/db; and");
     const fault = await cluster.fault({ freeze: "db" });
     expect((await down()).body.message).toMatch(
-      /the data of pod default\/db \(the server answered SAVE with "ERR", and its disk has \d+ MiB free\) could not be saved/,
+      /the data of pod default\/db \(the server answered SAVE with "ERR", and its disk has \d+ MiB free; its log may say more\) could not be saved/,
     );
     await fault.end();
     expect(await call("GET", "tea")).toBe("sencha");

@@ -88,6 +88,13 @@ describe("a fork of a cluster with a mapping on the host's network", () => {
     await expect(touch(fork)).rejects.toThrow(REASON);
   });
 
+  it("fails a check with the reason, without waiting for its timeout", async () => {
+    await using fork = await origin.fork();
+    const { passed, text, timeoutHint } = await fork.check({ timeoutMs: 3_600_000 });
+    expect({ passed, timeoutHint }).toEqual({ passed: false, timeoutHint: undefined });
+    expect(text).toContain(REASON);
+  });
+
   it("fails a wait for a new Job with the reason", async () => {
     await using fork = await origin.fork();
     const template = { spec: { restartPolicy: "Never", containers: [container()] } };

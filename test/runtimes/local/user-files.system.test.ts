@@ -100,13 +100,13 @@ describe.skipIf(!hasNamespaces() || !hasTool("kubectl"))("a command that a manif
       return cwd;
     }
 
-    it("deletes nothing, and a notice names the file and cwdAccess", async () => {
+    it("deletes nothing, and the notice does not advise letting it", async () => {
       const cwd = createProject();
       const { exitCode, notices } = await runOnce({ cwd, command: ["./entry.sh"] }, { args: ["rm", "decoy"] });
       expect({ exitCode, files: readdirSync(cwd) }).toEqual({ exitCode: 0, files: ["decoy", "entry.sh"] });
       expect(notices).toEqual([
         expect.stringMatching(/name a program, .* may miss your edits/),
-        expect.stringMatching(/wrote to \S+decoy\. .* set cwdAccess/),
+        `a command of pod app deleted ${cwd}/decoy, but only in its private view. Your files are unchanged`,
       ]);
     });
 
@@ -128,6 +128,7 @@ describe.skipIf(!hasNamespaces() || !hasTool("kubectl"))("a command that a manif
       const { cluster, notices } = await start({ cwd, command: ["./entry.sh"], cwdAccess: "private" });
       await startPod(cluster, "app", { args: ["env", "sh", "serve.sh"] });
       await expect.poll(() => notices).toEqual([expect.stringContaining(`wrote to ${cwd}/log.`)]);
+      expect(notices[0]).toMatch(/set cwdAccess .* change or delete/);
       expect((await cluster.why("pod/app")).text).toContain("cannot change your files unless cwdAccess is write");
       const fork = await cluster.fork();
       await expect.poll(async () => (await fork.exec("pod/app", ["ls", "log"])).code).toBe(0);

@@ -7,6 +7,7 @@ import { kubeconfigFor, OWN_SERVER, scratchHome } from "./scratch-home.js";
 const OWN = kubeconfigFor(OWN_SERVER);
 const TEAM = kubeconfigFor("https://team.example");
 const TEMPORARY = kubeconfigFor("https://127.0.0.1:40001");
+const asCurrent = (name: string): string => `current-context: ${name}\n`;
 const FORK = `${kubeconfigFor("https://127.0.0.1:40002")}current-context: mockube\n`;
 
 function user(content: string | Buffer = OWN) {
@@ -22,7 +23,7 @@ function user(content: string | Buffer = OWN) {
     copies: () => names().map((name) => path.join(home, ".kube", name)),
     /** A run during which the user's kubeconfig has each of these contents in turn. */
     run(...contents: string[]): void {
-      const watch = watchKubeconfigs([file], {}, write("run", TEMPORARY));
+      const watch = watchKubeconfigs([file], {}, write("run", TEMPORARY + asCurrent("mockube")));
       for (const text of contents) {
         write(file, text);
         watch.refresh();
@@ -56,6 +57,17 @@ describe("a kubeconfig that changes during a run", () => {
     run(...contents);
     expect(copies()).toEqual([]);
     expect(stderr).not.toHaveBeenCalled();
+  });
+
+  it.each([
+    { current: "mockube", messages: [expect.stringContaining("has replaced the current context work in")] },
+    { current: "work", messages: [] },
+    { current: "team", messages: [] },
+  ])("is saved after a merge only if the run's context is current: $current", ({ current, messages }) => {
+    const { run, copies, stderr } = user(OWN + asCurrent("work"));
+    run(OWN + TEMPORARY + asCurrent(current));
+    expect(stderr.mock.calls.flat()).toEqual(messages);
+    expect(copies()).toHaveLength(messages.length);
   });
 
   it("is saved byte for byte in a private file, which the message names and a later run leaves alone", () => {

@@ -14,7 +14,7 @@ import { kubeconfigFor, OWN_SERVER, scratchHome } from "./scratch-home.js";
 
 const MARKED = "(mockube) <0>";
 const ON_CLUSTER = "uses /test's ";
-const PUT_BACK = /^mockube: put back (.*), so that this shell stays on its cluster\./gm;
+const PUT_BACK = /^mockube: put back (.*), so that the next command reaches the temporary cluster\./gm;
 
 const POSIX_SETTINGS = `set -u
 export KUBECONFIG=~/.kube/config HELM_KUBECONTEXT=work PATH="$HOME/bin:$PATH"

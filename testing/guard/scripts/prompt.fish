@@ -69,7 +69,7 @@ function _mockube_install --on-event fish_postexec
         _mockube_put_back
         if set -q _mockube_changed[1]
             set -l changed (string join ', ' $_mockube_changed)
-            echo "mockube: put back $changed, so that this shell stays on its cluster. To allow changes, export MOCKUBE_OWN_CLUSTER=allow" >&2
+            echo "mockube: put back $changed, so that the next command reaches the temporary cluster. To allow changes, export MOCKUBE_OWN_CLUSTER=allow" >&2
         end
         _mockube_wrap_prompt
     end

@@ -62,7 +62,7 @@ _mockube_put_back() {
     return 1
   fi
   [ -z "$_mockube_changed" ] ||
-    printf '%s\n' "mockube: put back ${_mockube_changed#, }, so that this shell stays on its cluster. To allow changes, export MOCKUBE_OWN_CLUSTER=allow"
+    printf '%s\n' "mockube: put back ${_mockube_changed#, }, so that the next command reaches the temporary cluster. To allow changes, export MOCKUBE_OWN_CLUSTER=allow"
 }
 
 _mockube_update_prompt() {
