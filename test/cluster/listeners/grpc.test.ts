@@ -38,9 +38,9 @@ afterEach(async () => {
 describe("the control API over gRPC", () => {
   it("has exactly one method for each HTTP route", () => {
     // the routes of `mockube status`, `down` and `run` are only for the CLI, `renumber` for the forwarder,
-    // `problems` for the web UI, `disk` for labs, and `assumptions` for the closing report of the test helpers
+    // `problems` for the web UI, `disk` for labs, and `assumptions` and `notices` for what the test helpers print
     const sources = projectFiles().filter((file) =>
-      /^cluster\/control\/(?!lifecycle|run|renumber|problems|disk|assumptions)\w+\.ts$/.test(file),
+      /^cluster\/control\/(?!lifecycle|run|renumber|problems|disk|assumptions|notices)\w+\.ts$/.test(file),
     );
     const routes = sources.flatMap((file) =>
       [...read(file).matchAll(/"((?:GET|POST|DELETE) [\w/-]+)"(?=[(:])/g)].map(([, route]) => route),

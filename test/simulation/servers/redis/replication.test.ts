@@ -197,7 +197,7 @@ describe("redis: persistence", () => {
     first.container.kill();
     const { container, out } = await start(MAIN, "real");
     expect(await container.exited).toBe(1);
-    expect(out.text).toContain("is not simulated by mockube: run a real server");
+    expect(out.text).toContain("is not simulated by mockube: run the server that wrote it");
   });
   it("exits on a corrupt RDB file", async () => {
     const { start } = servers();
