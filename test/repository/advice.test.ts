@@ -63,6 +63,7 @@ const POINTERS: Readonly<Record<string, string>> = {
   "cli/selection/known-clusters.ts": "list",
   "cluster/arguments/target-arguments.ts": "why TYPE/NAME",
   "diagnosis/rules/host-paths.ts": "--nodes 1",
+  "kubelet/pod/hold.ts": "exec",
   "labs/engine/progress.ts": "lab list, lab start NAME",
   "server/webhooks/services.ts": "--service",
   "simulation/kernel/unsimulated.ts": "up --help",
