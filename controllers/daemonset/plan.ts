@@ -53,7 +53,7 @@ export const byNodeAndAge = (a: Pod, b: Pod): number =>
 const isAvailable = ({ set, now }: DaemonSetState, pod: Pod): boolean =>
   isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
 
-function resolveLimit(set: DaemonSet, limit: "maxSurge" | "maxUnavailable", nodeCount: number): number {
+export function resolveLimit(set: DaemonSet, limit: "maxSurge" | "maxUnavailable", nodeCount: number): number {
   const strategy = set.spec.updateStrategy;
   if (strategy?.type !== "RollingUpdate") return 0;
   return scaledValueFromIntOrPercent(strategy.rollingUpdate?.[limit], nodeCount, true);

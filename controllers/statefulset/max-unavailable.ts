@@ -15,7 +15,7 @@ export interface RollingUpdateStep {
 }
 
 /** Resolves `maxUnavailable` to a number of pods. A percentage rounds down, but to at least 1. */
-function resolveMaxUnavailable(set: StatefulSet, replicaCount: number): number {
+export function resolveMaxUnavailable(set: StatefulSet, replicaCount: number): number {
   const value = set.spec.updateStrategy?.rollingUpdate?.maxUnavailable ?? 1;
   const podCount = typeof value === "number" ? value : Math.floor((Number.parseInt(value, 10) * replicaCount) / 100);
   return Math.max(podCount, 1);

@@ -33,6 +33,30 @@ export const FINDINGS = {
     ["warning"],
     "`--allow-removal` or its trailer [names something](check-paths.md#acknowledge-a-removal) that the upgrade does not remove.",
   ),
+  ServiceOutage: finding(
+    ["error", "note"],
+    "A Service [loses all of its ready endpoints](check-paths.md#during-the-upgrade) while a checked path is upgraded. It is a note if a strategy, a single replica or a removal implies that.",
+  ),
+  TooFewReadyPods: finding(
+    ["warning"],
+    "While a checked path is upgraded, a workload has [fewer ready pods than its strategy allows](check-paths.md#during-the-upgrade).",
+  ),
+  StaleVariables: finding(
+    ["warning"],
+    "The upgrade of a checked path changes variables in a ConfigMap or Secret, but [does not replace the pods](check-paths.md#changes-without-effect) that have read them.",
+  ),
+  UnappliedCRD: finding(
+    ["warning"],
+    "A CRD in the folder `crds` of a checked chart is new or has changed, but [Helm does not apply it](check-paths.md#changes-without-effect) in an upgrade.",
+  ),
+  RegeneratedSecret: finding(
+    ["warning"],
+    "Every upgrade of a checked chart [generates new values](check-paths.md#generated-secrets) for a Secret. Certificates and salted hashes do not count.",
+  ),
+  IncompatibleData: finding(
+    ["error", "warning"],
+    "The upgrade of a checked path gives a database [a version that refuses the data](check-paths.md#database-versions) on its claim. It is a warning if that is not certain, as for an image that is only built on a known database.",
+  ),
   HelmReleaseFailed: finding(["error"], "The latest revision of a Helm release has failed."),
   HelmTestFailed: finding(
     ["error", "warning"],

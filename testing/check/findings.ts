@@ -1,11 +1,20 @@
 /** Creates the findings of a path, and finds the files that they belong to. Pure. */
 import type { NamedObject } from "../../client/explanations/phrase.js";
-import type { FindingCode } from "../../diagnosis/findings/codes.js";
+import type { Classification, FindingCode } from "../../diagnosis/findings/codes.js";
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
 import { helmHooksOf } from "../../diagnosis/objects/workloads.js";
 import type { DefinedObject, FileFinding } from "./types.js";
 
 export type FilePlace = Pick<FileFinding, "file" | "line">;
+
+/** What the judge has concluded from a record, before it is silenced or gets its file. */
+export type Conclusion = Classification & {
+  readonly object: NamedObject;
+  readonly cause: string;
+  readonly facts: readonly string[];
+  readonly fix?: string | undefined;
+  readonly silencedCodes: readonly string[];
+};
 
 export function createFinding(
   code: FindingCode,

@@ -7,14 +7,16 @@ import { PROVISIONED_BY } from "../../client/disks/disk-identity.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { replicasOf, startOrdinal } from "../../controllers/statefulset/identity.js";
 import { digestOf } from "../../diagnosis/containers/credentials.js";
+import { currentConfig } from "../../diagnosis/containers/settings.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import { findSuccessor, listControllers } from "../../diagnosis/data/successors.js";
-import { keyOfObject } from "../../diagnosis/findings/finding.js";
+import { formatObject, keyOfObject } from "../../diagnosis/findings/finding.js";
 import { ignoredCodesOf } from "../../diagnosis/findings/ignored.js";
 import { findByApiVersion } from "../../diagnosis/objects/lookup.js";
 import {
   claimRefOf,
   findBoundVolume,
+  findNamedVolume,
   listClaims,
   listTemplateClaims,
   listVolumes,
@@ -33,12 +35,19 @@ import {
 import { diskIdOf } from "../../diagnosis/records/volumes/identity.js";
 import { isLongRunning } from "../../diagnosis/records/volumes/records.js";
 import { erasesWhenReleased, fateOf } from "../../diagnosis/storage/fate.js";
+import { findDatabases, speaksOfConversion } from "./databases.js";
 import { nameOf } from "./needs.js";
 import { isProtected } from "./protection.js";
-import type { ClaimUser, Inventory, StockedClaim, StockedObject } from "./record.js";
+import type { ClaimUser, Inventory, StockedClaim, StockedDatabase, StockedObject } from "./record.js";
 import type { RenderedRevision } from "./types.js";
 
-type ClaimUse = Pick<StockedClaim, "template"> & { readonly claim: NamedObject; readonly user: ClaimUser };
+interface ClaimUse extends Pick<StockedClaim, "template"> {
+  readonly claim: NamedObject;
+  readonly user: ClaimUser;
+  /** The name of the pod's volume. */
+  readonly volume: string;
+  readonly mayConvertData?: boolean | undefined;
+}
 
 /** A provisioner may use a place again, for an empty disk. Hand-made volumes for one place have the same files. */
 const diskOf = (volume: PersistentVolume): string =>
@@ -49,12 +58,15 @@ function listClaimUses({ informers }: CheckContext, workload: CheckSubject): Cla
   const spec = templateOf(workload)?.spec;
   const isTransient = ref.kind === "Job" || (ref.kind === "Pod" && (spec?.restartPolicy ?? "Always") !== "Always");
   const user = { ...ref, isTransient };
-  const names = (spec?.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
-  const named = names.map((name) => ({ claim: claimRefOf(ref.namespace, name), user }));
+  const mayConvertData = isTransient && spec?.containers.some(speaksOfConversion);
+  const named: ClaimUse[] = [];
+  for (const { name: volume, persistentVolumeClaim: source } of spec?.volumes ?? [])
+    if (source) named.push({ claim: claimRefOf(ref.namespace, source.claimName), user, volume, mayConvertData });
   if (!isKind(object, "StatefulSet", ref.kind)) return named;
   const created = listTemplateClaims(informers, object).map(({ template, claim, ordinal }) => ({
     claim: refOfClaim(claim),
     user,
+    volume: String(template.metadata.name),
     template: { name: String(template.metadata.name), set: ref, ordinal },
   }));
   return [...named, ...created];
@@ -82,11 +94,36 @@ function describeClaim(
   };
 }
 
-function describeWorkload({ informers }: CheckContext, workload: CheckSubject): StockedObject["workload"] {
+type UsesByClaim = ReadonlyMap<string, readonly ClaimUse[]>;
+
+function describeDatabases(context: CheckContext, workload: CheckSubject, usesByClaim: UsesByClaim): StockedDatabase[] {
+  const { informers } = context;
+  const { namespace } = workload.ref;
+  return findDatabases(podSpecOf(workload), currentConfig(informers, namespace)).map((database) => {
+    const uses = listClaimUses(context, workload).filter(
+      ({ volume, user }) => volume === database.volume && !user.isTransient,
+    );
+    const volumes = uses.flatMap(({ claim }) => findNamedVolume(informers, namespace, claim.name) ?? []);
+    const neighbours = uses.flatMap(({ claim }) => usesByClaim.get(keyOfObject(claim)) ?? []);
+    const jobs = neighbours.filter(({ mayConvertData }) => mayConvertData).map(({ user }) => formatObject(user));
+    return { ...database, disks: volumes.map(diskOf), converters: [...database.converters, ...jobs] };
+  });
+}
+
+function describeWorkload(
+  context: CheckContext,
+  workload: CheckSubject,
+  usesByClaim: UsesByClaim,
+): StockedObject["workload"] {
+  const { informers } = context;
   const { containers, initContainers = [] } = podSpecOf(workload);
   const images = [...initContainers, ...containers].map(({ name, image = "" }) => [name, image]);
   const pods = podsOf(informers, workload).filter((pod) => isLongRunning(pod) && !pod.metadata.deletionTimestamp);
-  return { images: Object.fromEntries(images), pods: pods.map(({ metadata }) => String(metadata.uid)) };
+  return {
+    images: Object.fromEntries(images),
+    pods: pods.map(({ metadata }) => String(metadata.uid)),
+    databases: describeDatabases(context, workload, usesByClaim),
+  };
 }
 
 function describeObject({ ref, object }: CheckSubject): StockedObject {
@@ -142,7 +179,9 @@ export function takeInventory(
     }
   }
   const workloads = [...WORKLOADS].flatMap(([kind, resource]) => listTopObjects(informers, kind, resource));
-  for (const each of workloads) add(each, { workload: describeWorkload(context, each) });
+  const uses = [...workloads, ...revisions.flatMap(listHooks)].flatMap((workload) => listClaimUses(context, workload));
+  const usesByClaim = Map.groupBy(uses, ({ claim }) => keyOfObject(claim));
+  for (const each of workloads) add(each, { workload: describeWorkload(context, each, usesByClaim) });
   for (const namespace of informers.informer(NAMESPACES).list()) add(subjectOf("Namespace", namespace));
   for (const crd of informers.informer(CRDS).list()) add(subjectOf("CustomResourceDefinition", crd));
   for (const each of listVolumes(informers)) {
@@ -150,8 +189,6 @@ export function takeInventory(
     const volume = { disk: diskOf(each), erasesWhenReleased: erasesWhenReleased(each), isDoomed };
     add(subjectOf("PersistentVolume", each), { volume });
   }
-  const uses = [...workloads, ...revisions.flatMap(listHooks)].flatMap((workload) => listClaimUses(context, workload));
-  const usesByClaim = Map.groupBy(uses, ({ claim }) => keyOfObject(claim));
   for (const each of listClaims(informers)) {
     const claim = describeClaim(context, each, usesByClaim.get(keyOfObject(refOfClaim(each))) ?? []);
     add(subjectOf("PersistentVolumeClaim", each), { claim });

@@ -4,6 +4,7 @@ import { formatList, formatTarget, keyOfObject, NOT_RUN } from "../../diagnosis/
 import { Allowances, type RemovalAllowance } from "./allowances.js";
 import { createFinding } from "./findings.js";
 import { judgeFindings, type RehearsedRevisions, withoutSurvivors } from "./judge-findings.js";
+import { withUpgradeFindings } from "./judge-upgrade.js";
 import { listChanges } from "./ledger.js";
 import {
   createContradictionFinder,
@@ -144,7 +145,7 @@ function assess(unit: CheckedUnit, policy: Policy): Assessment {
   const reason = unit.reason ?? (rehearsal && findObstacle(rehearsal, policy));
   if (reason || !current || !rehearsal) return { unit, reason, observed: [], removals: [] };
   const revisions = { current, old, rehearsal };
-  const observed = judgeFindings(revisions, policy);
+  const observed = withUpgradeFindings(revisions, judgeFindings(revisions, policy), unit.path);
   // The objects of a document that cannot be read only seem to be removed.
   const removals = unit.findings.length > 0 ? [] : listRemovals(revisions, observed, unit.movedObjects);
   return { unit, reason, revisions, observed, removals };

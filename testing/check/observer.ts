@@ -9,12 +9,13 @@ import type { CheckContext } from "../../diagnosis/context.js";
 import { completeFinding } from "../../diagnosis/evidence/log-excerpt.js";
 import { type Finding, keyOfObject, type RawFinding } from "../../diagnosis/findings/finding.js";
 import type { ConfigObject } from "../../kubelet/pod/start-inputs.js";
+import { listStaleVariables } from "./configuration.js";
 import { createLocator, findMentioned } from "./findings.js";
 import { GeneratedNames } from "./generated-names.js";
 import { takeInventory } from "./inventory.js";
 import { indexOf } from "./needs.js";
 import { causeOf, withoutCommands } from "./phrases.js";
-import type { Inventory, ObservedFinding, StepOutcome } from "./record.js";
+import type { Inventory, ObservedFinding, StaleVariables, StepOutcome } from "./record.js";
 import type { StandIns } from "./stand-ins.js";
 import type { FileFinding, PathCheckOptions, RenderedRevision } from "./types.js";
 
@@ -102,6 +103,10 @@ export class Observer {
 
   async takeInventory(cluster: Cluster): Promise<Inventory> {
     return takeInventory(await inspect(cluster, { timeoutMs: 0 }), this.revisions, this.standIns.has);
+  }
+
+  async listStaleVariables(cluster: Cluster): Promise<StaleVariables[]> {
+    return listStaleVariables(await inspect(cluster, { timeoutMs: 0 }), this.standIns);
   }
 
   private describe(context: CheckContext, raw: RawFinding): ObservedFinding {

@@ -1,10 +1,11 @@
 /** What a rehearsal records, and the report that the judge makes of it. */
 import type { NamedObject } from "../../client/explanations/phrase.js";
+import type { DatabaseRelease } from "../../simulation/images/data-formats.js";
 import type { DefinedObject, FileFinding, NamedNeed, RenderNotes } from "./types.js";
 
 export type Step =
   | { readonly type: "install" | "upgrade" | "uninstall" | "restart" | "test" }
-  | { readonly type: "self-upgrade"; readonly version: string };
+  | { readonly type: "self-upgrade"; readonly version: string; readonly appVersion?: string | undefined };
 
 /** A finding as the rehearsal has seen it. The judge decides by the fields, and never by the finding's words. */
 export interface ObservedFinding {
@@ -34,7 +35,94 @@ export interface StepOutcome {
   readonly unreachableWebhook?: string | undefined;
 }
 
-export interface StepRecord extends StepOutcome {
+/** What a workload asks for once the upgrade is over. */
+export interface Rollout {
+  /** At least the minimum of its autoscaler. For a DaemonSet, it is the number of nodes that it has stayed on. */
+  readonly replicas: number;
+  /** How many of them its strategy may take down at once. */
+  readonly maxUnavailable: number;
+  readonly autoscaler?: string | undefined;
+  readonly silencedCodes: readonly string[];
+}
+
+/** A Deployment, StatefulSet or DaemonSet from before an upgrade. */
+export interface WatchedWorkload {
+  readonly object: NamedObject;
+  readonly replicasBefore: number;
+  readonly readyBefore: number;
+  /** Both are the lowest number at any moment of the upgrade. */
+  readonly fewestReady: number;
+  readonly fewestReplicas: number;
+  /** Undefined if the upgrade has removed or replaced it. */
+  readonly rollout?: Rollout | undefined;
+}
+
+interface ServiceTarget {
+  readonly selector: Readonly<Record<string, string>>;
+  readonly targetPorts: readonly string[];
+}
+
+/** A Service that had ready endpoints before an upgrade, and has a selector both before and after it. */
+export interface WatchedService {
+  readonly object: NamedObject;
+  /** Whose pods those endpoints were. */
+  readonly backends: readonly { readonly workload: NamedObject; readonly pods: number }[];
+  /** Whether it had no ready endpoint at some moment, and whether it has none at the end. */
+  readonly wasEmptied: boolean;
+  readonly isEmpty: boolean;
+  readonly isReplaced: boolean;
+  readonly before: ServiceTarget;
+  readonly after: ServiceTarget;
+  readonly silencedCodes: readonly string[];
+}
+
+export interface Availability {
+  readonly workloads: readonly WatchedWorkload[];
+  readonly services: readonly WatchedService[];
+}
+
+/** The variables of a workload's running pods that a ConfigMap or Secret would now set otherwise. */
+export interface StaleVariables {
+  readonly workload: NamedObject;
+  readonly source: NamedObject;
+  readonly variables: readonly string[];
+  /** Set if mockube has invented a value of the source, in either revision. */
+  readonly isInvented: boolean;
+  /** Set for `OnDelete`, a partition and a paused Deployment. */
+  readonly holdsPodsBack: boolean;
+  /** These include the annotations of its pod template. */
+  readonly workloadAnnotations: Readonly<Record<string, string>>;
+  readonly sourceAnnotations: Readonly<Record<string, string>>;
+  readonly silencedCodes: readonly string[];
+}
+
+/**
+ * - `derived`: the value follows from the chart, such as from its version.
+ * - `renewed`: only a certificate with its key, a salted hash or a time differs.
+ * - `generated`: each rendering has given another value.
+ */
+export type SecretChange = "derived" | "renewed" | "generated";
+
+/** A Secret that a chart's upgrade to itself has changed. */
+export interface ChangedSecret {
+  readonly object: NamedObject;
+  readonly keys: readonly { readonly key: string; readonly change: SecretChange }[];
+  readonly isHook: boolean;
+  /** Whether a Deployment, StatefulSet or DaemonSet reads it. */
+  readonly isReadByWorkload: boolean;
+  readonly silencedCodes: readonly string[];
+}
+
+/** What only an upgrade has. */
+export interface UpgradeFacts {
+  readonly availability?: Availability;
+  /** Recorded for the upgrade from the old revision. */
+  readonly staleVariables?: readonly StaleVariables[];
+  /** Recorded for a chart's upgrade to itself. */
+  readonly changedSecrets?: readonly ChangedSecret[];
+}
+
+export interface StepRecord extends StepOutcome, UpgradeFacts {
   readonly step: Step;
 }
 
@@ -56,6 +144,21 @@ export interface StockedClaim {
   readonly isProtected?: boolean;
 }
 
+/** A container whose image shows the version of a known database. */
+export interface StockedDatabase {
+  readonly container: string;
+  readonly image: string;
+  readonly release: DatabaseRelease;
+  readonly isOfficial: boolean;
+  /** The pod's volume that has its data directory, and the path of that directory on it. */
+  readonly volume: string;
+  readonly folder: string;
+  /** The disks of that volume's bound claims. */
+  readonly disks: readonly string[];
+  /** The init containers and Jobs that have the volume too, and speak of an upgrade or a migration. */
+  readonly converters: readonly string[];
+}
+
 /** An object of the rehearsal's cluster, at one moment. */
 export interface StockedObject {
   readonly object: NamedObject;
@@ -66,7 +169,11 @@ export interface StockedObject {
   readonly claim?: StockedClaim;
   readonly volume?: { readonly disk: string; readonly erasesWhenReleased: boolean; readonly isDoomed: boolean };
   /** Set for a workload. `images` is by the names of its containers, and `pods` has the UIDs of those that keep running. */
-  readonly workload?: { readonly images: Readonly<Record<string, string>>; readonly pods: readonly string[] };
+  readonly workload?: {
+    readonly images: Readonly<Record<string, string>>;
+    readonly pods: readonly string[];
+    readonly databases?: readonly StockedDatabase[];
+  };
   /** For a StatefulSet, its claim templates and the ordinals of its pods. `end` is the first that it lacks. */
   readonly replicas?: { readonly templates: readonly string[]; readonly start: number; readonly end: number };
 }

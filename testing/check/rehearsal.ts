@@ -11,7 +11,10 @@ import { LEAN_OPENAPI } from "../../cluster/listeners/api-server.js";
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/options/launcher-settings.js";
 import { isHelmTest } from "../../diagnosis/objects/workloads.js";
+import { raiseAppVersion } from "./app-version.js";
+import { AvailabilityWatch } from "./availability.js";
 import { raiseVersion } from "./chart.js";
+import { listChangedSecrets, listLiveSecrets } from "./configuration.js";
 import { createFinding } from "./findings.js";
 import { type Installer, install, listReplaced, runHelm, uninstall } from "./install.js";
 import { isCustom, listForeignObjects, nameOf } from "./needs.js";
@@ -20,7 +23,7 @@ import { Observer } from "./observer.js";
 import type { Rehearsal, Step, StepOutcome, StepRecord } from "./record.js";
 import { StandIns } from "./stand-ins.js";
 import { describeStep } from "./steps.js";
-import type { FileFinding, PathCheckOptions, PathRun, RenderedRevision, RenderedUnit } from "./types.js";
+import type { FileFinding, PathCheckOptions, PathRun, RenderedChart, RenderedRevision, RenderedUnit } from "./types.js";
 
 interface Stage {
   readonly installer: Installer;
@@ -106,31 +109,55 @@ async function runUninstall({ installer, observer, onStep }: Stage, old: Rendere
   return { steps: [{ step, ...outcome, observations: [], unmetNeeds: [] }], inventories: { before, after } };
 }
 
-async function runSteps(
+async function runStep(
   { installer, observer, onStep }: Stage,
+  step: Step,
+  act: () => Promise<FileFinding[]>,
+): Promise<StepRecord> {
+  onStep(describeStep(step));
+  const refusals = await act();
+  return { step, ...(await observer.observe(installer.cluster, refusals)) };
+}
+
+async function runUpgrade(stage: Stage, current: RenderedRevision, old: RenderedRevision): Promise<StepRecord> {
+  const { installer, observer } = stage;
+  using watch = new AvailabilityWatch(installer.cluster.informers);
+  const record = await runStep(stage, { type: "upgrade" }, () => install(installer, current, old));
+  const staleVariables = await observer.listStaleVariables(installer.cluster);
+  return { ...record, availability: watch.read(), staleVariables };
+}
+
+async function runSelfUpgrade(stage: Stage, current: RenderedRevision, chart: RenderedChart): Promise<StepRecord> {
+  const { installer } = stage;
+  const { informers } = installer.cluster;
+  const version = await raiseVersion(chart);
+  const appVersion = await raiseAppVersion(chart, current.objects);
+  const secrets = listLiveSecrets(informers);
+  using watch = new AvailabilityWatch(informers);
+  const record = await runStep(stage, { type: "self-upgrade", version, appVersion }, () => install(installer, current));
+  return { ...record, availability: watch.read(), changedSecrets: listChangedSecrets(informers, secrets, current) };
+}
+
+async function runSteps(
+  stage: Stage,
   current: RenderedRevision,
   old: RenderedRevision | undefined,
 ): Promise<RehearsedSteps> {
+  const { installer, observer } = stage;
   const steps: StepRecord[] = [];
-  const isStopped = (): boolean =>
-    steps.some(({ refusals, unreachableWebhook }) => refusals.length > 0 || unreachableWebhook);
-  async function run(step: Step, act: () => Promise<FileFinding[]>): Promise<void> {
-    if (isStopped()) return;
-    onStep(describeStep(step));
-    const refusals = await act();
-    steps.push({ step, ...(await observer.observe(installer.cluster, refusals)) });
-  }
+  const canGoOn = (): boolean =>
+    steps.every(({ refusals, unreachableWebhook }) => refusals.length === 0 && !unreachableWebhook);
 
   const before = old && (await observer.takeInventory(installer.cluster));
-  await run({ type: old ? "upgrade" : "install" }, () => install(installer, current, old));
+  if (old) steps.push(await runUpgrade(stage, current, old));
+  else steps.push(await runStep(stage, { type: "install" }, () => install(installer, current)));
   const inventories =
-    before && !isStopped() ? { before, after: await observer.takeInventory(installer.cluster) } : undefined;
-  if (current.chart) {
-    const version = await raiseVersion(current.chart);
-    await run({ type: "self-upgrade", version }, () => install(installer, current));
-  }
-  if (old || current.chart) await run({ type: "restart" }, () => restartPods(installer.cluster));
-  if (hasTests(current)) await run({ type: "test" }, () => runTests(installer, current));
+    before && canGoOn() ? { before, after: await observer.takeInventory(installer.cluster) } : undefined;
+  if (canGoOn() && current.chart) steps.push(await runSelfUpgrade(stage, current, current.chart));
+  if (canGoOn() && (old || current.chart))
+    steps.push(await runStep(stage, { type: "restart" }, () => restartPods(installer.cluster)));
+  if (canGoOn() && hasTests(current))
+    steps.push(await runStep(stage, { type: "test" }, () => runTests(installer, current)));
   return { steps, inventories };
 }
 

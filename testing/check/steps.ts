@@ -9,5 +9,8 @@ const NAMES = {
   test: "ran the Helm tests",
 };
 
-export const describeStep = (step: Step): string =>
-  step.type === "self-upgrade" ? `upgraded it to itself as ${step.version}` : NAMES[step.type];
+export function describeStep(step: Step): string {
+  if (step.type !== "self-upgrade") return NAMES[step.type];
+  const appVersion = step.appVersion ? ` with appVersion ${step.appVersion}` : "";
+  return `upgraded it to itself as ${step.version}${appVersion}`;
+}

@@ -7,7 +7,7 @@ import { debianSystem } from "../base/debian.js";
 import { createProgramLayer, mergeLayers } from "../base/system.js";
 import type { ImageCatalogue } from "../image.js";
 
-const RELEASES = "8.3.18 8.2.13 8.0.40 7.0.50 6.0.26 5.0.31 4.4.29 4.2.24 4.0.28 3.6.23 3.4.24 9.0.9".split(" ");
+export const RELEASES = "8.3.18 8.2.13 8.0.40 7.0.50 6.0.26 5.0.31 4.4.29 4.2.24 4.0.28 3.6.23 3.4.24 9.0.9".split(" ");
 
 /** The image renames this file, so the server starts without one. */
 const PACKAGED_CONFIG = "storage:\n  dbPath: /var/lib/mongodb\nnet:\n  port: 27017\n  bindIp: 127.0.0.1\n";

@@ -13,7 +13,7 @@ import { debianSystem } from "../base/debian.js";
 import { createProgramLayer, mergeLayers } from "../base/system.js";
 import type { Image, ImageCatalogue } from "../image.js";
 
-const RELEASES = {
+export const RELEASES = {
   MySQL: "9.7.4 8.4.13 8.0.46 5.7.44 5.6.51 5.5.62 26.10.0",
   MariaDB: "12.3.4 12.2.2 12.1.2 12.0.2 11.8.10 11.4.14 10.11.20 10.6.28 10.5.29 10.4.34 10.3.39 5.5.64 13.1.2",
 };
@@ -48,8 +48,8 @@ function isOracleLinux(tag: string, version: string): boolean {
   return tag.includes("oracle") || isAtLeast(version, version.startsWith("5.") ? "5.7.38" : "8.0.29");
 }
 
-function image(product: "MySQL" | "MariaDB", tag: string, isVersionUnknown: boolean): Image {
-  const dialect = {
+export function dialectOf(product: "MySQL" | "MariaDB", tag: string, isVersionUnknown: boolean) {
+  return {
     product,
     isPostgres: false,
     isVersionUnknown,
@@ -57,6 +57,10 @@ function image(product: "MySQL" | "MariaDB", tag: string, isVersionUnknown: bool
     floatingTag: /^\d+\./.test(tag) ? undefined : tag,
     version: resolveVersion(tag, RELEASES[product].split(" ")),
   };
+}
+
+function image(product: "MySQL" | "MariaDB", tag: string, isVersionUnknown: boolean): Image {
+  const dialect = dialectOf(product, tag, isVersionUnknown);
   const isMariadb = product === "MariaDB";
   const hasMysqlNames = !isMariadb || isVersionUnknown || !isAtLeast(dialect.version, "11");
   const mysqlPrograms = { mysql: mysqlClient(dialect), mysqladmin: mysqladmin(dialect), mysqld: mysqld(dialect) };

@@ -10,7 +10,7 @@ import { createProgramLayer, mergeLayers } from "../base/system.js";
 import type { Image, ImageCatalogue } from "../image.js";
 import { createStubLayer, POSTGRES_TOOLS } from "./present.js";
 
-const RELEASES = "18.7 17.12 16.16 15.20 14.25 13.23 12.22 11.22 10.23 9.6.24 9.5.25 9.4.26 19.0".split(" ");
+export const RELEASES = "18.7 17.12 16.16 15.20 14.25 13.23 12.22 11.22 10.23 9.6.24 9.5.25 9.4.26 19.0".split(" ");
 
 function buildPostgresImage(tag: string, hasDigest: boolean): Image {
   const version = resolveVersion(tag, RELEASES);

@@ -13,7 +13,7 @@ import { createProgramLayer, mergeLayers } from "../base/system.js";
 import type { Image, ImageCatalogue } from "../image.js";
 import { createStubLayer, REDIS_TOOLS } from "./present.js";
 
-const RELEASES =
+export const RELEASES =
   "8.12.2 8.10.5 8.8.6 8.6.10 8.4.10 8.2.13 8.0.5 7.4.12 7.2.17 7.0.15 6.2.24 6.0.20 5.0.14 4.0.14 3.2.12".split(" ");
 
 const entrypoint = createEntrypoint(

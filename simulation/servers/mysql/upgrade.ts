@@ -14,11 +14,17 @@ const idOf = (version: string): number => version.split(".").reduce((sum, part) 
 const describeUnsimulated = (release: string, { product, version }: SqlDialect): string =>
   `${notSimulatedMessage(`The change of a data directory from ${release} to ${product} ${version}`)}: ${REAL_SERVER_ADVICE}`;
 
+/** For a change of release whose result mockube does not know. */
+export const UNKNOWN_OUTCOME = Symbol("unknown outcome");
+
+/** The server's error, or undefined if it opens the data. */
+type Outcome = string | typeof UNKNOWN_OUTCOME | undefined;
+
 /** From 8.0 on, MySQL downgrades only within a long-term series, and not to a release before 8.0.34. */
-function checkDowngrade(old: string, dialect: SqlDialect): string | undefined {
+function checkDowngrade(old: string, dialect: SqlDialect): Outcome {
   const { version } = dialect;
   const isSameSeries = seriesOf(old) === seriesOf(version);
-  if (!isAtLeast(old, "8")) return isSameSeries ? undefined : describeUnsimulated(`MySQL ${old}`, dialect);
+  if (!isAtLeast(old, "8")) return isSameSeries ? undefined : UNKNOWN_OUTCOME;
   if (!isAtLeast(version, "8"))
     return "[FATAL] InnoDB: Table flags are 0 in the data dictionary but the flags in file ./ibdata1 are 0x4800!";
   if (!isAtLeast(version, "8.0.34"))
@@ -27,31 +33,38 @@ function checkDowngrade(old: string, dialect: SqlDialect): string | undefined {
   return `Invalid MySQL server downgrade: Cannot downgrade from ${idOf(old)} to ${idOf(version)}. Downgrade is only permitted between patch releases.`;
 }
 
-function checkOtherProduct(release: string, old: string, dialect: SqlDialect): string {
+function checkOtherProduct(release: string, old: string, dialect: SqlDialect): Outcome {
   if (release.startsWith("MySQL") && isAtLeast(old, "8"))
     return `InnoDB: Unsupported redo log format. The redo log was created with ${release}.`;
   if (dialect.product === "MySQL" && isAtLeast(dialect.version, "8"))
     return "Tablespace flags are invalid in datafile: ./ibdata1, Space ID:0, Flags: 21.";
   // Between MySQL 5 and MariaDB, the result depends on the releases, and on how the old server was stopped.
-  return describeUnsimulated(release, dialect);
+  return UNKNOWN_OUTCOME;
 }
 
 const isFromLaterTag = (release: string, { floatingTag, version }: SqlDialect): boolean =>
   floatingTag !== undefined && hasMovedOn(floatingTag, version, release.split(" ")[1]);
 
-/** Returns the error with which the server exits, if it does. */
-export function checkRelease({ release, isVersionUnknown }: SqlSeed, dialect: SqlDialect): string | undefined {
+export function compareReleases(
+  { release, isVersionUnknown }: Pick<SqlSeed, "release" | "isVersionUnknown">,
+  dialect: SqlDialect,
+): Outcome {
   const { product, version } = dialect;
   const [oldProduct, old] = release.split(" ");
   if (oldProduct !== product) return checkOtherProduct(release, old, dialect);
   if (isVersionUnknown || dialect.isVersionUnknown || isFromLaterTag(release, dialect)) return undefined;
   // MariaDB skips series in an upgrade. Whether it can go back depends on the formats that have changed.
-  if (product === "MariaDB")
-    return isAtLeast(seriesOf(version), seriesOf(old)) ? undefined : describeUnsimulated(release, dialect);
+  if (product === "MariaDB") return isAtLeast(seriesOf(version), seriesOf(old)) ? undefined : UNKNOWN_OUTCOME;
   if (!isAtLeast(version, old)) return checkDowngrade(old, dialect);
   if (LONG_TERM_SERIES.every((series) => isAtLeast(old, series) || isAtLeast(series, seriesOf(version))))
     return undefined;
   return `Invalid MySQL server upgrade: Cannot upgrade from ${idOf(old)} to ${idOf(version)}. Upgrade to next major version is only allowed from the last LTS release, which version ${idOf(old)} is not.`;
+}
+
+/** Returns the error with which the server exits, if it does. */
+export function checkRelease(seed: SqlSeed, dialect: SqlDialect): string | undefined {
+  const outcome = compareReleases(seed, dialect);
+  return outcome === UNKNOWN_OUTCOME ? describeUnsimulated(seed.release, dialect) : outcome;
 }
 
 /** Returns the seed of a data directory that this server has opened, or undefined if it stays as it is. */

@@ -12,7 +12,15 @@ export interface PostgresBuild {
 }
 
 /** The version of the data directory's format: `9.6`, `16`. */
-export const dataFormatVersionOf = ({ version }: PostgresBuild): string => version.replace(/\.\d+$/, "");
+export const dataFormatVersionOf = ({ version }: Pick<PostgresBuild, "version">): string =>
+  version.replace(/\.\d+$/, "");
+
+/** Says why a server of `version` refuses a data directory whose PG_VERSION is `stored`, if it does. */
+export function findDataFormatError(stored: string, version: string): string | undefined {
+  // Compare the versions by prefix, because earlier mockube releases wrote `9` to PG_VERSION for 9.6.
+  if (`${version}.`.startsWith(`${stored}.`)) return undefined;
+  return `The data directory was initialized by PostgreSQL version ${stored}, which is not compatible with this version ${version}.`;
+}
 
 const majorOf = ({ version }: PostgresBuild): number => Number.parseInt(version, 10);
 

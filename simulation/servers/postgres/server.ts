@@ -39,6 +39,7 @@ import { formatDefaultRules, PASSWORD_METHODS, parseHba } from "./hba.js";
 import {
   dataFormatVersionOf,
   fatalLog,
+  findDataFormatError,
   fullVersion,
   logLine,
   type PostgresBuild,
@@ -303,9 +304,8 @@ export async function runServer(
   const storedFormatVersion = files.kind(`${folder}/PG_VERSION`)
     ? readText(process, `${folder}/PG_VERSION`).trim()
     : dataFormatVersionOf(build);
-  // Compare the versions by prefix, because earlier mockube releases wrote `9` to PG_VERSION for 9.6.
-  if (!`${build.version}.`.startsWith(`${storedFormatVersion}.`)) {
-    const detail = `The data directory was initialized by PostgreSQL version ${storedFormatVersion}, which is not compatible with this version ${build.version}.`;
+  const detail = findDataFormatError(storedFormatVersion, build.version);
+  if (detail) {
     await stderr.write(describeAssumedVersion(build));
     return abort("database files are incompatible with server", "DETAIL", detail);
   }
