@@ -80,6 +80,8 @@ export interface CheckContext extends ContainerFacts, AdviceReader, SearchContex
   readonly gateways?: { serves(gateway: Gateway): boolean; gatewayAt(address: string): Gateway | undefined };
   /** Set only while an answer is being written: see `withErasureWarnings`. */
   readonly erasureWarnings?: readonly ErasureWarning[];
+  /** Set for the temporary cluster of `mockube check PATH`. Nothing has happened yet to the cluster of its reader. */
+  readonly rehearsal?: { isStandInClass(name: string): boolean };
   /** Whether timers fire only when the user advances the clock. */
   readonly hasManualClock: boolean;
   now(): number;

@@ -17,6 +17,8 @@ import type { DataScope } from "./scope.js";
 
 const MAX_DESCRIBED_MOUNTS = 2;
 
+export const LOSS_CODES: ReadonlySet<string> = new Set(["ErasedClaim", "StrandedClaim"]);
+
 const CODES = {
   erased: "ErasedClaim",
   doomed: "ErasedClaim",
@@ -51,6 +53,8 @@ function describeFate(group: readonly LeftData[], claims: string): Phrase {
   if (isReturn)
     return say`the pod has its earlier data again, but no longer sees anything that it wrote to claim ${claims} in between`;
   if (fate === "erased") return say`${data} was erased`;
+  if (fate === "stranded" && isOnOtherNode(group[0]))
+    return say`${data} is stranded on node ${formatList(group.map((left) => left.old.node ?? ""))}`;
   if (fate === "stranded")
     return say`${data} is stranded: it is no longer mounted at ${formatList(group.map((left) => left.old.path))}`;
   if (fate === "moved")
@@ -111,6 +115,7 @@ function describeMounts({ storageIds }: DataScope, left: LeftData): Phrase[] {
   if (!pod || fate === "doomed") return [before];
   if (!replacement) return [before, say`now: pod ${pod.metadata.name} has no claim at ${old.path}`];
   const now = say`now: pod ${pod.metadata.name} has ${describeMount(replacement)}`;
+  if (isOnOtherNode(left)) return [before, say`${now}, but on another node`];
   const isNameReused = replacement.claim === old.claim && (storageIds.get(old.claim) ?? left.id) !== left.id;
   return [before, isNameReused ? say`${now}, but that claim has another volume` : now];
 }

@@ -62,9 +62,12 @@ function restoreFiles({ context, informers, namespace }: DataScope, group: reado
 }
 
 /** `group` has one member for each replica or folder. */
-export function adviseOnLeftData(scope: DataScope, group: readonly LeftData[], finding: ReportedAs): Fix {
+export function adviseOnLeftData(scope: DataScope, group: readonly LeftData[], finding: ReportedAs): Fix | undefined {
   const [first] = group;
   const { fate, old, pod, replacement, isReturn, volume, storage } = first;
+  const needsCopying = fate === "erased" || isReturn || isOnOtherNode(first);
+  // After a rehearsal, there is nothing to restore or to copy yet.
+  if (needsCopying && scope.context.rehearsal) return undefined;
   if (fate === "erased") return thenSilence(restoreFiles(scope, group), finding);
   if (isRenamed(first, scope))
     return followRecipe(say`to give the workload that volume instead of its new one`, "move-volume", []);

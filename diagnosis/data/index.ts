@@ -7,13 +7,14 @@ import { formatObject, keyOfObject, namesOf, type RawFinding } from "../findings
 import { IGNORE_WARNINGS, ignoredCodesOf, isIgnored } from "../findings/ignored.js";
 import { findClaim } from "../objects/volumes.js";
 import { isSilenced } from "../rules/index.js";
-import { describeLoss, type FindingAddress, reportLeftData } from "./findings.js";
+import { describeLoss, type FindingAddress, LOSS_CODES, reportLeftData } from "./findings.js";
 import { findLeftData } from "./left-behind.js";
 import { findChangedPasswords } from "./passwords.js";
 import { createScope } from "./scope.js";
 
-function withSilencingHint(finding: RawFinding): RawFinding {
-  if (finding.severity === "note") return finding;
+function withSilencingHint({ rehearsal }: CheckContext, finding: RawFinding): RawFinding {
+  // The check of a path has a way to acknowledge one loss, whereas the annotation would cover later ones too.
+  if (finding.severity === "note" || (rehearsal && LOSS_CODES.has(finding.code))) return finding;
   const hint = say`if this is deliberate, the annotation ${`${IGNORE_WARNINGS}=${finding.code}`} on ${formatObject(finding.object)} silences it`;
   return { ...finding, facts: [...(finding.facts ?? []), hint] };
 }
@@ -34,7 +35,7 @@ function checkNamespace(context: CheckContext, namespace: string, home = namespa
   return [
     ...reportLeftData(scope, findLeftData(scope), isIgnoredByUser),
     ...passwords.filter((finding) => !isIgnoredByUser(finding)),
-  ].map(withSilencingHint);
+  ].map((finding) => withSilencingHint(context, finding));
 }
 
 /** Data that was on the claim needs its old directory back. The fix for a new database would start an empty one. */

@@ -58,6 +58,8 @@ export const KOREAN_DATA: Readonly<Record<string, string>> = {
   "the data in folder {0} of claim {1}": "클레임 {1}의 폴더 {0}에 있는 데이터",
   "the data on claim {0}": "클레임 {0}의 데이터",
   "{0} was erased": "{0}이(가) 지워졌습니다",
+  "{0} is stranded on node {1}": "{0}이(가) 노드 {1}에 방치되었습니다",
+  "{0}, but on another node": "{0}. 하지만 다른 노드에 있습니다",
   "{0} is stranded: it is no longer mounted at {1}": "{0}이(가) 방치되었습니다. 더 이상 {1}에 마운트되지 않습니다",
   "{0} has moved from {1} to {2}, and mockube cannot know whether the program looks there":
     "{0}이(가) {1}에서 {2}(으)로 옮겨졌으며, 프로그램이 그곳을 읽는지 mockube는 알 수 없습니다",

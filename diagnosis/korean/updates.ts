@@ -21,6 +21,7 @@ export const KOREAN_UPDATES: Readonly<Record<string, string>> = {
   "no driver can expand the volumes of StorageClass {0}":
     "스토리지클래스 {0}의 볼륨을 확장할 수 있는 드라이버가 없습니다",
   "to set podManagementPolicy: Parallel": "podManagementPolicy: Parallel을 설정하려면",
+  "the StorageClass in your cluster must let volumes grow": "클러스터의 StorageClass가 볼륨 확장을 허용해야 합니다",
   "restore the old size in the claim template, because these volumes cannot grow":
     "이 볼륨은 확장할 수 없으므로 클레임 템플릿의 크기를 이전 값으로 되돌리세요",
   "StorageClass {0} does not have allowVolumeExpansion: true yet":

@@ -145,7 +145,8 @@ export function passGate(
   const pods = effects.flatMap((effect) => listEndedPods(context, effect));
   // Replicas are alike, so the mounts of one replica are named.
   const losses = pods.map((pod) => forecastReplacement(context, pod)).find((found) => found.length > 0) ?? [];
-  const [temporary] = forecastTemporaryVolumes(pods);
+  // The pods of a rehearsal have no files that anybody needs.
+  const [temporary] = context.rehearsal ? [] : forecastTemporaryVolumes(pods);
   const byHelm = effects.flatMap((effect) => forecastRollback(context, effect));
 
   let fix = replaceDeletions(context, proposed) as Fix;

@@ -65,7 +65,7 @@ function forecastNewSet(context: CheckContext, set: StatefulSet, wanted: Statefu
 
 /** The recipe expands the existing claims, which takes a driver that can do so. */
 function adviseOnEnlargement(
-  { informers }: CheckContext,
+  { informers, rehearsal }: CheckContext,
   set: StatefulSet,
   refused: readonly FieldChange[],
   facts: readonly Phrase[],
@@ -73,7 +73,8 @@ function adviseOnEnlargement(
   const claims = listTemplateClaims(informers, set)
     .filter(({ template }) => refused.some(({ field }) => field.includes(`[${template.metadata.name}]`)))
     .map(({ claim }) => claim);
-  const names = [...new Set(claims.filter(({ spec }) => spec.volumeName).map(claimClass))];
+  const classes = [...new Set(claims.filter(({ spec }) => spec.volumeName).map(claimClass))];
+  const names = classes.filter((name) => !rehearsal?.isStandInClass(name));
   const fixed = names.filter((name) => !hasExpandingDriver(findClass(informers, name)));
   if (fixed.length > 0)
     return {
@@ -81,8 +82,10 @@ function adviseOnEnlargement(
       fix: editingManifests(advise`restore the old size in the claim template, because these volumes cannot grow`),
     };
   const locked = names.filter((name) => !findClass(informers, name)?.allowVolumeExpansion);
+  const conditions = locked.map((name) => say`StorageClass ${name} does not have allowVolumeExpansion: true yet`);
+  if (names.length < classes.length) conditions.push(say`the StorageClass in your cluster must let volumes grow`);
   return {
-    facts: [...facts, ...locked.map((name) => say`StorageClass ${name} does not have allowVolumeExpansion: true yet`)],
+    facts: [...facts, ...conditions],
     fix: followRecipe(say`to make this change`, "enlarge-volumes", claims.map(refOfClaim)),
   };
 }

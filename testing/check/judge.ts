@@ -110,21 +110,48 @@ function listUnchecked(
   return parts;
 }
 
-function decide(
-  { type, current, deletedFolders }: CheckedUnit,
-  { findings, allowedRemovals }: Pick<PathReport, "findings" | "allowedRemovals">,
-  { failsOn }: Policy,
-): Pick<PathReport, "verdict" | "reason"> {
-  const fails = ({ severity, code }: FileFinding): boolean =>
-    severity === "error" || (severity === "warning" && failsOn(code));
-  if (findings.some(fails)) return { verdict: "failed" };
-  if (deletedFolders || allowedRemovals.length > 0) return { verdict: "passed" };
-  if (current?.objects.some((item) => item.object.kind !== "Namespace" && !isCustom(item)))
-    return { verdict: "passed" };
+/** Says why a unit has nothing to check, if that is so. */
+function findEmptiness({ type, current }: CheckedUnit): string | undefined {
+  const objects = current?.objects ?? [];
+  const namespaces = objects.filter(({ object }) => object.kind === "Namespace");
+  const custom = objects.filter(isCustom);
+  if (objects.length > namespaces.length + custom.length) return undefined;
+  const kinds: string[] = [];
+  if (namespaces.length > 0) kinds.push("Namespaces");
+  if (custom.length > 0) kinds.push("objects of other projects' kinds");
+  const content = kinds.length > 0 ? `only ${kinds.join(" and ")}` : "no objects";
   const advice =
-    type === "chart" ? "Pass values that enable some with -f or --set" : "Name a chart, a kustomization or manifests";
-  const reason = `there is nothing to check, because it has no objects of Kubernetes' own kinds. ${advice}`;
-  return { verdict: "none", reason };
+    type === "chart" ? "Pass values that enable more with -f or --set" : "Name a chart, a kustomization or manifests";
+  return `there is nothing to check, because it has ${content}. ${advice}`;
+}
+
+/** An error that both revisions have is only a warning. With this one, though, the upgrade of the data was never tried. */
+function findUnboundClaim({ rehearsal }: CheckedUnit, findings: readonly FileFinding[]): string | undefined {
+  const { before, after } = rehearsal?.inventories ?? {};
+  const waiting = new Set(findings.filter(({ code }) => code === "NotReady").map(({ object }) => keyOfObject(object)));
+  for (const [key, { object, claim }] of after?.objects ?? []) {
+    const old = before?.objects.get(key)?.claim;
+    const user = claim?.users.find((each) => waiting.has(keyOfObject(each)));
+    if (!user || !old || old.disk || claim?.disk) continue;
+    return `claim ${object.name} binds in neither revision, so ${formatTarget(user)} never ran with it\nCorrect the claim, or include the PersistentVolume that it has in your cluster`;
+  }
+  return undefined;
+}
+
+function decide(
+  unit: CheckedUnit,
+  { findings, allowedRemovals }: Pick<PathReport, "findings" | "allowedRemovals">,
+  policy: Policy,
+): Pick<PathReport, "verdict" | "reason"> & Partial<Pick<PathReport, "steps">> {
+  const fails = ({ severity, code }: FileFinding): boolean =>
+    severity === "error" || (severity === "warning" && policy.failsOn(code));
+  if (findings.some(fails)) return { verdict: "failed" };
+  const unbound = findUnboundClaim(unit, findings);
+  if (unbound) return { verdict: "none", reason: unbound };
+  const emptiness = findEmptiness(unit);
+  if (!emptiness || unit.deletedFolders || allowedRemovals.length > 0) return { verdict: "passed" };
+  // The steps of the rehearsal would suggest that something was checked.
+  return { verdict: "none", reason: emptiness, steps: listSteps({ ...unit, rehearsal: undefined }, policy) };
 }
 
 const withoutRepeats = (needs: readonly ClusterNeed[]): ClusterNeed[] =>

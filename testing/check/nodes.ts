@@ -1,12 +1,17 @@
 /** Plans the nodes of a path's cluster, so that they have the labels and resources that its pods name. Pure. */
+import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import { HOSTNAME_LABEL } from "../../api/kinds/core/node/labels.js";
-import type { NodeSelector, PodSpec, VolumeNodeAffinity } from "../../api/kinds/schema/api/core.v1.js";
+import { apiVersionOf } from "../../api/kinds/kind.js";
+import { KINDS } from "../../api/kinds/registry.js";
+import type { NodeSelector, PersistentVolume, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
+import { DecodeError } from "../../api/machinery/decode-error.js";
 import { isDNS1123Subdomain } from "../../api/machinery/names.js";
-import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import { resultOrError } from "../../api/machinery/unless-throws.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { validateNodePools } from "../../cluster/options/node-pools.js";
-import { subjectOf, templateOf } from "../../diagnosis/objects/workloads.js";
+import { subjectOf, templateOf, WORKLOADS } from "../../diagnosis/objects/workloads.js";
 import type { NodePool } from "../../kubelet/index.js";
+import { decodeLoosely } from "../../server/codec/decode.js";
 import type { ClusterNeed, DefinedObject } from "./types.js";
 
 type NodeLabels = Readonly<Record<string, string>>;
@@ -35,7 +40,7 @@ function labelsFor(selector: NodeSelector | undefined): NodeLabels {
   );
 }
 
-function demandOfPods(spec: PodSpec, replicas: unknown): Omit<NodeDemand, "file"> {
+function demandOfPods(spec: PodSpec, replicas: number | undefined): Omit<NodeDemand, "file"> {
   const { nodeAffinity, podAntiAffinity } = spec.affinity ?? {};
   const labels = {
     ...labelsFor(nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
@@ -48,20 +53,36 @@ function demandOfPods(spec: PodSpec, replicas: unknown): Omit<NodeDemand, "file"
   return {
     labels: Object.fromEntries(Object.entries(labels).filter((label) => !ON_EVERY_NODE.test(label.join("=")))),
     resources: limits.filter((name) => name.includes("/")),
-    count: isSpread ? Number(replicas) || 1 : 1,
+    count: isSpread ? replicas || 1 : 1,
   };
 }
 
-function demandOf({ object, file }: DefinedObject): NodeDemand[] {
-  const spec = templateOf(subjectOf(object.kind, object))?.spec;
-  if (spec) return [{ ...demandOfPods(spec, Reflect.get(object.spec ?? {}, "replicas")), file }];
-  const affinity: VolumeNodeAffinity | undefined = Reflect.get(object.spec ?? {}, "nodeAffinity");
-  return affinity ? [{ labels: labelsFor(affinity.required), resources: [], count: 1, file }] : [];
+const PLACED_KINDS = KINDS.filter(({ kind }) => WORKLOADS.has(kind) || kind === "PersistentVolume");
+
+/** Returns undefined for another kind, and for an object that is malformed, which the API server reports. */
+function decodePlaced({ object }: DefinedObject): ConventionalObject | undefined {
+  const kind = PLACED_KINDS.find((each) => each.kind === object.kind && apiVersionOf(each) === object.apiVersion);
+  const decoded = kind && resultOrError(DecodeError, () => decodeLoosely(kind.schema, object));
+  return decoded instanceof DecodeError ? undefined : decoded;
 }
 
-/** The API server reports an object that is malformed. */
+function demandOf(item: DefinedObject): NodeDemand | undefined {
+  const {
+    file,
+    object: { kind },
+  } = item;
+  const object = decodePlaced(item);
+  if (!object) return undefined;
+  if (kind === "PersistentVolume") {
+    const { spec } = object as PersistentVolume;
+    return { labels: labelsFor(spec.nodeAffinity?.required), resources: [], count: 1, file };
+  }
+  const spec = templateOf(subjectOf(kind, object))?.spec;
+  return spec?.containers && { ...demandOfPods(spec, object.spec?.replicas), file };
+}
+
 const listDemands = (objects: readonly DefinedObject[]): NodeDemand[] =>
-  objects.flatMap((item) => unlessThrows(() => demandOf(item)) ?? []);
+  objects.flatMap((item) => demandOf(item) ?? []);
 
 export const listNodeNeeds = (objects: readonly DefinedObject[]): ClusterNeed[] =>
   listDemands(objects).flatMap(({ labels, resources, count, file }) =>
@@ -89,7 +110,11 @@ export function planNodePools(objects: readonly DefinedObject[]): NodePool[] {
     if (!isValid({ name: "node", labels })) continue;
     const fits = (group: NodeLabels) => Object.entries(labels).every(([key, value]) => (group[key] ?? value) === value);
     if (nodeName) named.set(nodeName, { ...named.get(nodeName), ...labels });
-    else if (Object.keys(labels).length > 0) Object.assign(groups.find(fits) ?? groups[groups.push({}) - 1], labels);
+    else if (Object.keys(labels).length > 0) {
+      const group = groups.find(fits);
+      if (group) Object.assign(group, labels);
+      else groups.push(labels);
+    }
   }
   const namedPools = [...named].flatMap(([nodeName, labels], i) =>
     isDNS1123Subdomain(nodeName).length > 0 || /^(node|labelled-\d+)-\d+$/.test(nodeName)

@@ -16,7 +16,7 @@ import { takeInventory } from "./inventory.js";
 import { indexOf } from "./needs.js";
 import { causeOf, withoutCommands } from "./phrases.js";
 import type { Inventory, ObservedFinding, StaleVariables, StepOutcome } from "./record.js";
-import type { StandIns } from "./stand-ins.js";
+import { listProvisionerNeeds, type StandIns } from "./stand-ins.js";
 import type { FileFinding, PathCheckOptions, RenderedRevision } from "./types.js";
 
 /** Source: the error of the API server's webhook client. */
@@ -51,12 +51,6 @@ function listSecrets({ objects }: RenderedRevision): ConfigObject[] {
   });
 }
 
-async function inspect(cluster: Cluster, options: CheckOptions): Promise<CheckContext> {
-  const inspector = clusterInspectors.get(cluster);
-  if (!inspector) throw new Error("a rehearsal's cluster must run in this thread");
-  return { ...(await inspector(options)), caller: "cli" };
-}
-
 export class Observer {
   private readonly secrets: readonly ConfigObject[];
   private readonly names: GeneratedNames;
@@ -66,7 +60,7 @@ export class Observer {
   constructor(
     private readonly revisions: readonly RenderedRevision[],
     private readonly standIns: StandIns,
-    private readonly options: Pick<PathCheckOptions, "timeoutMs" | "minUptimeMs">,
+    private readonly options: Pick<PathCheckOptions, "timeoutMs" | "minUptimeMs" | "cluster">,
     private readonly file: string,
   ) {
     this.names = new GeneratedNames(revisions.flatMap(({ objects }) => objects.map(({ object }) => object)));
@@ -83,7 +77,7 @@ export class Observer {
   /** Waits for rollouts, unless something was refused. */
   async observe(cluster: Cluster, refused: readonly FileFinding[]): Promise<StepOutcome> {
     const { timeoutMs, minUptimeMs } = refused.length > 0 ? { timeoutMs: 0, minUptimeMs: 0 } : this.options;
-    const context = await inspect(cluster, { timeoutMs, minUptimeMs });
+    const context = await this.inspect(cluster, { timeoutMs, minUptimeMs });
     const collected = await collectFindings(context, wordLeniently, undefined, timeoutMs > 0 ? minUptimeMs : 0);
 
     const refusals = refused.map((finding) => ({
@@ -102,11 +96,26 @@ export class Observer {
   }
 
   async takeInventory(cluster: Cluster): Promise<Inventory> {
-    return takeInventory(await inspect(cluster, { timeoutMs: 0 }), this.revisions, this.standIns.has);
+    return takeInventory(await this.inspect(cluster, { timeoutMs: 0 }), this.revisions, this.standIns.has);
   }
 
   async listStaleVariables(cluster: Cluster): Promise<StaleVariables[]> {
-    return listStaleVariables(await inspect(cluster, { timeoutMs: 0 }), this.standIns);
+    return listStaleVariables(await this.inspect(cluster, { timeoutMs: 0 }), this.standIns);
+  }
+
+  private async inspect(cluster: Cluster, options: CheckOptions): Promise<CheckContext> {
+    const inspector = clusterInspectors.get(cluster);
+    if (!inspector) throw new Error("a rehearsal's cluster must run in this thread");
+    const rehearsal = { isStandInClass: (name: string) => this.isStandInClass(name) };
+    return { ...(await inspector(options)), caller: "cli", rehearsal };
+  }
+
+  /** Whether the class of the user's cluster may have another driver than that of the rehearsal. */
+  private isStandInClass(name: string): boolean {
+    const storageClass = { kind: "StorageClass", name };
+    const definition = this.locate(storageClass);
+    if (definition) return listProvisionerNeeds({ namespace: "", objects: [definition] }).length > 0;
+    return name !== "" && (this.standIns.has(storageClass) || !this.options.cluster.environment);
   }
 
   private describe(context: CheckContext, raw: RawFinding): ObservedFinding {

@@ -1,4 +1,5 @@
 /** Words the removals that nobody has acknowledged, and joins them with the diagnosis's findings about the same claims. Pure. */
+import { LOSS_CODES } from "../../diagnosis/data/findings.js";
 import type { FindingCode } from "../../diagnosis/findings/codes.js";
 import { formatList, formatObject, keyOfObject } from "../../diagnosis/findings/finding.js";
 import { type Allowances, groupNameOf } from "./allowances.js";
@@ -6,7 +7,7 @@ import { createFinding } from "./findings.js";
 import { withFact } from "./judge-findings.js";
 import { indexOf } from "./needs.js";
 import type { ObservedFinding } from "./record.js";
-import { LOSS_CODES, type Removal } from "./removals.js";
+import type { Removal } from "./removals.js";
 import type { FileFinding, RenderedUnit } from "./types.js";
 
 const DELETIONS: Readonly<Record<string, string>> = {

@@ -1,5 +1,6 @@
 /** Decides from the ledger what an upgrade has taken away that cannot be installed again. Pure. */
 import type { NamedObject } from "../../client/explanations/phrase.js";
+import { LOSS_CODES } from "../../diagnosis/data/findings.js";
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
 import type { RehearsedRevisions } from "./judge-findings.js";
 import { compileLedger, type LedgerEntry } from "./ledger.js";
@@ -35,7 +36,6 @@ interface LedgerContext {
 
 /** Deleting one of these deletes every object of its kind, or in it. */
 const CONTAINER_KINDS = new Set(["CustomResourceDefinition", "Namespace"]);
-export const LOSS_CODES: ReadonlySet<string> = new Set(["ErasedClaim", "StrandedClaim"]);
 
 const isGone = ({ fate }: LedgerEntry): boolean => fate === "deleted" || fate === "replaced";
 const lastingUsersOf = ({ users }: StockedClaim): ClaimUser[] => users.filter(({ isTransient }) => !isTransient);

@@ -345,7 +345,9 @@ describe("a static volume", () => {
     const [{ spec }] = await cluster.list("pods");
     await remove(cluster, `node/${spec.nodeName}`);
     await cluster.time.advance(120_000);
-    expect(await dataFindings(cluster)).toMatch(/^note StrandedClaim.* the pod has moved from node-\d to node-\d$/s);
+    expect(await dataFindings(cluster)).toMatch(
+      /^note StrandedClaim: .* is stranded on node node-\d.*, but on another node.* the pod has moved from node-\d to node-\d$/s,
+    );
   });
 });
 

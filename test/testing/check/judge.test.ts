@@ -15,6 +15,11 @@ const refusedUpdate = seen("note", "RefusedUpdate", { refusedFields: ["spec.sele
 const helmError = seen("error", "HelmReleaseFailed", { key: "helm" });
 
 describe("the judge", () => {
+  it("names no installation if there was nothing to check", () => {
+    const unit = { ...upgraded([step("upgrade")]), current: revision(manifest("v1", "Namespace", "shop")) };
+    expect(judge(unit, POLICY)).toMatchObject({ verdict: "none", steps: [] });
+  });
+
   it.each<[string, ObservedFinding[], string]>([
     ["nothing", [], "passed"],
     ["an error", [crash], "failed, error NotReady"],
@@ -115,6 +120,11 @@ describe("the judge", () => {
       "a webhook is outside",
       upgraded([step("upgrade", [crash], { unreachableWebhook: "a.test" })]),
       /"a.test" is outside/,
+    ],
+    [
+      "there are only Namespaces",
+      { ...upgraded([step("upgrade")]), current: revision(manifest("v1", "Namespace", "shop")) },
+      /nothing to check, because it has only Namespaces\./,
     ],
     ["there are no objects", { ...upgraded([]), current: revision(), rehearsal: undefined }, /nothing to check/],
   ])("gives no verdict if %s", (_, unit, reason) => {
