@@ -33,7 +33,7 @@ export function asksForCertificates({ kind, metadata: { annotations = {} } }: Ap
   return kind === "Ingress" && /^(1|t|true)$/i.test(annotations["kubernetes.io/tls-acme"] ?? "");
 }
 
-function chooseIssuer(annotations: CertificateAnnotations, defaults: IssuerRef): IssuerRef {
+export function chooseIssuer(annotations: CertificateAnnotations, defaults: IssuerRef): IssuerRef {
   const prefix = "Could not determine issuer for ingress due to bad annotations";
   const name = annotations[CLUSTER_ISSUER] ?? annotations[ISSUER] ?? defaults.name;
   if (!name) throw new ShimConfigError(`${prefix}: failed to determine issuer name to be used for ingress resource`);

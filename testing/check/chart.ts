@@ -1,18 +1,17 @@
-/** Copies a chart with its dependencies, and renders it with Helm. */
+/** Renders the copy of a chart with Helm. */
 import { existsSync } from "node:fs";
-import { cp, glob, readFile, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { gunzipSync } from "node:zlib";
 import { apiVersionOf } from "../../api/kinds/kind.js";
 import { getBuiltInKinds } from "../../api/kinds/releases/kinds.js";
 import type { Release } from "../../api/kinds/releases/types.js";
 import { decodeText } from "../../api/kinds/text.js";
-import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { commandLine } from "../../client/explanations/commands.js";
-import { readableEntries } from "../../host/files/readable-entries.js";
-import { MAX_ARCHIVE_BYTES } from "./archive.js";
-import { createHelmIgnoreFilter } from "./helm-ignore.js";
-import { parseYaml, readRendered } from "./manifests.js";
+import { startCluster } from "../../cluster/index.js";
+import { listCrdVersions } from "./api-versions.js";
+import { mayContain, parseChartFile, readOptional } from "./chart-files.js";
+import { borrowDependencies, copyChart } from "./dependencies.js";
+import { readRendered } from "./manifests.js";
 import { runProgram } from "./programs.js";
 import { isBelow, type RevisionTree, shown } from "./trees.js";
 import {
@@ -24,13 +23,6 @@ import {
   type RenderedRevision,
   type RenderNotes,
 } from "./types.js";
-
-interface ChartFile {
-  readonly name?: string;
-  readonly type?: string;
-  readonly version?: string;
-  readonly dependencies?: readonly { readonly name: string; readonly repository?: string }[];
-}
 
 export interface ChartRendering {
   readonly scratch: string;
@@ -44,64 +36,27 @@ export interface ChartRendering {
   readonly successorPath?: string | undefined;
 }
 
-/** Local dependencies could include each other. */
-const MAX_DEPTH = 8;
+const SKIP_CRDS = "--skip-crds";
 const SKIP_SCHEMA = "--skip-schema-validation";
-
-/** Helm itself reports a file that is invalid. */
-export const parseChartFile = async (content: Buffer): Promise<ChartFile> =>
-  (await parseYaml(decodeText(content)).catch(() => undefined)) ?? {};
-
-const readOptional = (folder: string, name: string): Promise<Buffer> =>
-  readFile(path.join(folder, name)).catch(() => Buffer.alloc(0));
-
-async function dependenciesOf(folder: string): Promise<NonNullable<ChartFile["dependencies"]>> {
-  const files = await Promise.all(["Chart.yaml", "requirements.yaml"].map((name) => readOptional(folder, name)));
-  return (await Promise.all(files.map(parseChartFile))).flatMap(({ dependencies }) => dependencies ?? []);
-}
-
-const findVendored = (folder: string, name: string): string | undefined =>
-  readableEntries(path.join(folder, "charts")).find((entry) => entry.replace(/-v?\d+\.\d.*\.tgz$/, "") === name);
-
-/** A dependency in the same repository needs no download, so it is taken from the same revision. */
-async function copyChart(tree: RevisionTree, source: string, target: string, depth = 0): Promise<void> {
-  const ignoreFile = path.join(source, ".helmignore");
-  const [rules] = (await tree.typeOf(ignoreFile)) === "file" ? await tree.read([ignoreFile]) : [];
-  await tree.copy(source, target, rules && createHelmIgnoreFilter(source, decodeText(rules)));
-  for (const { name, repository } of depth < MAX_DEPTH ? await dependenciesOf(target) : []) {
-    if (!repository?.startsWith("file://") || !/^\w[\w.-]*$/.test(name) || findVendored(target, name)) continue;
-    const folder = path.resolve(source, repository.slice("file://".length));
-    if (await tree.contains(path.join(folder, "Chart.yaml")))
-      await copyChart(tree, folder, path.join(target, "charts", name), depth + 1);
-  }
-}
-
-/** Downloaded dependencies are seldom committed, so the old revision gets those of the new one if they are the same. */
-async function borrowDependencies(folder: string, lender: string): Promise<void> {
-  const describe = async (chart: string): Promise<string> =>
-    String(await readOptional(chart, "Chart.lock")) || JSON.stringify(await dependenciesOf(chart));
-  const [own, other] = (await Promise.all([folder, lender].map(describe))).map((text) =>
-    text.replace(/^generated:.*/m, ""),
-  );
-  for (const { name } of own === other ? await dependenciesOf(folder) : []) {
-    const entry = !findVendored(folder, name) && findVendored(lender, name);
-    if (entry) await cp(path.join(lender, "charts", entry), path.join(folder, "charts", entry), { recursive: true });
-  }
-}
 
 /** Matches a reference to another schema, and an escaped letter or `$`, which could hide one. */
 const OTHER_SCHEMA =
   /"\$\w*ref"\s*:\s*"[^#"]|"\$schema"\s*:\s*"(?!https?:\/\/json-schema\.org\/)|\\u00(24|[4-7])|\.tgz\0/i;
 
-/** Helm would fetch such a schema, even from a port or a file of this machine. A tar archive has its files as plain text. */
-async function refersToOtherSchemas(folder: string): Promise<boolean> {
-  for await (const file of glob(["**/values.schema.json", "**/*.tgz"], { cwd: folder })) {
-    const bytes = await readOptional(folder, file);
-    const unpack = () => gunzipSync(bytes, { maxOutputLength: MAX_ARCHIVE_BYTES });
-    const text = (file.endsWith(".tgz") ? unlessThrows(unpack) : bytes)?.toString("latin1");
-    if (text === undefined || OTHER_SCHEMA.test(text)) return true;
-  }
-  return false;
+/** Helm would fetch such a schema, even from a port or a file of this machine. */
+const refersToOtherSchemas = (folder: string): Promise<boolean> =>
+  mayContain(folder, "**/values.schema.json", OTHER_SCHEMA);
+
+const LOOKUP_CALL = /[\s({]lookup\s+["$.(]/;
+/** Source: the errors of Go's templates, and of Helm's `fail` and `required`. */
+const MISSING_VALUE = /nil pointer|of (untyped )?nil|invalid value|got interface \{\}|out of range/;
+const OWN_FAILURE = /execution error at/;
+
+/** Whether Helm's error can come from a `lookup` that has found nothing. */
+async function mayLackLookup(folder: string, error: string): Promise<boolean> {
+  const expression = [...error.matchAll(/ at <(.*?)>:/g)].at(-1)?.[1] ?? "";
+  const isMissing = OWN_FAILURE.test(error) || (MISSING_VALUE.test(error) && !expression.includes(".Values"));
+  return isMissing && (await mayContain(folder, "**/templates/**", LOOKUP_CALL));
 }
 
 /** The old revision reads its own version of each file, if it has one. */
@@ -124,7 +79,7 @@ async function valuesFlags(
   return flags;
 }
 
-function explainFailure(error: string, source: string, { target, successor }: ChartRendering): Error {
+async function explainFailure(error: string, source: string, { target, successor }: ChartRendering): Promise<Error> {
   const message = error
     .replace(/^Error: /, "")
     .replace(/\s*Use --debug.*/s, "")
@@ -141,8 +96,66 @@ function explainFailure(error: string, source: string, { target, successor }: Ch
     return new NoVerdictError(`the chart rejects its values: ${message}\nPass the values with -f or --set`);
   if (/requires kubeVersion/.test(message))
     return new NoVerdictError(`${message}. Choose one with --kubernetes-version`);
+  if (await mayLackLookup(target, error))
+    return new NoVerdictError(
+      `the chart uses lookup, and may need an object of your cluster: ${message.replace(/\s+/g, " ")}\nPass values that avoid the lookup, or let the template handle an empty result`,
+    );
   const [, name = "Chart.yaml", line] = /[\w.-]+\/((?:charts|templates)\/[\w./-]+)(?::(\d+))?/.exec(message) ?? [];
   return new RenderError(`helm: ${message}`, shown(path.join(source, name)), line ? Number(line) : undefined);
+}
+
+/** In `helm template`, a lookup finds nothing, not even what every cluster has. Returns undefined if Helm fails again. */
+async function renderInCluster({ scratch, options }: ChartRendering, args: readonly string[]) {
+  const { kubernetesVersion, featureGates } = options.cluster;
+  await using cluster = await startCluster({ kubernetesVersion, featureGates, outside: false, onNotice() {} });
+  const command = ["helm", "template", "--dry-run=server", ...args];
+  const { isSuccess, output } = await runProgram(scratch, command, { kubeconfig: cluster.kubeconfigFile });
+  return isSuccess ? output : undefined;
+}
+
+async function runTemplate(
+  source: string,
+  { folder, release, flags }: RenderedChart,
+  apiVersions: readonly string[],
+  rendering: ChartRendering,
+): Promise<DefinedObject[]> {
+  const { scratch, kubernetes } = rendering;
+  // Without a cluster, Helm knows the versions of the built-in groups, but not their kinds.
+  const kinds = getBuiltInKinds(kubernetes).map((kind) => `${apiVersionOf(kind)}/${kind.kind}`);
+  const args = [`--kube-version=${kubernetes.version}`, `--api-versions=${[...kinds, ...apiVersions]}`];
+  if (!flags.includes(SKIP_CRDS)) args.push("--include-crds");
+  args.push(...flags, "--", release, folder);
+
+  const result = await runProgram(scratch, ["helm", "template", ...args]);
+  let output = result.isSuccess ? result.output : undefined;
+  if (!output && (await mayLackLookup(folder, result.error))) output = await renderInCluster(rendering, args);
+  if (!output) throw await explainFailure(result.error, source, rendering);
+
+  const objects: DefinedObject[] = [];
+  const [, ...parts] = output.toString().split(/^# Source: [^/\n]+\/(.*?)\r?$/m);
+  for (let i = 0; i < parts.length; i += 2) {
+    const file = shown(path.join(source, parts[i]));
+    for (const object of await readRendered(parts[i + 1])) objects.push({ object, file });
+  }
+  return objects;
+}
+
+/** Lists what the folders `crds` bring, including those of dependencies that the values disable. */
+async function listBundledVersions(scratch: string, { folder, flags }: RenderedChart): Promise<string[]> {
+  const mayHaveCrds = ["crds", "charts"].some((name) => existsSync(path.join(folder, name)));
+  if (!mayHaveCrds || flags.includes(SKIP_CRDS)) return [];
+  // Unlike `show crds`, this separates the files in Helm 3 too.
+  const { output } = await runProgram(scratch, ["helm", "show", "all", "--", folder]);
+  return listCrdVersions(await readRendered(output.toString()));
+}
+
+/** Helm installs the folders `crds` before it renders, so the templates see those versions. */
+async function renderObjects(source: string, chart: RenderedChart, rendering: ChartRendering) {
+  const bundled = await listBundledVersions(rendering.scratch, chart);
+  const objects = await runTemplate(source, chart, bundled, rendering);
+  const rendered = new Set(listCrdVersions(objects.map(({ object }) => object)));
+  const installed = bundled.filter((version) => rendered.has(version));
+  return installed.length === bundled.length ? objects : runTemplate(source, chart, installed, rendering);
 }
 
 export async function renderChart(
@@ -150,8 +163,8 @@ export async function renderChart(
   source: string,
   rendering: ChartRendering,
 ): Promise<Omit<RenderedRevision, "namespace">> {
-  const { scratch, target: folder, notes, options, kubernetes, successor } = rendering;
-  await copyChart(tree, source, folder);
+  const { scratch, target: folder, notes, options, successor } = rendering;
+  await copyChart({ tree, scratch, notes }, source, folder);
   if (successor) await borrowDependencies(folder, successor.folder);
   const { name = "release" } = await parseChartFile(await readOptional(folder, "Chart.yaml"));
   const ownName = String(name)
@@ -167,22 +180,11 @@ export async function renderChart(
   ];
   if (await refersToOtherSchemas(folder)) flags.push(SKIP_SCHEMA);
 
-  // Without a cluster, Helm knows the versions of the built-in groups, but not their kinds.
-  const kinds = getBuiltInKinds(kubernetes).map((kind) => `${apiVersionOf(kind)}/${kind.kind}`);
-  const templateFlags = [`--kube-version=${kubernetes.version}`, `--api-versions=${kinds}`];
-  if (!flags.includes("--skip-crds")) templateFlags.push("--include-crds");
-  const result = await runProgram(scratch, ["helm", "template", ...templateFlags, ...flags, "--", release, folder]);
-  if (!result.isSuccess) throw explainFailure(result.error, source, rendering);
+  const chart = { folder, release, flags };
+  const objects = await renderObjects(source, chart, rendering);
   if (flags.includes(SKIP_SCHEMA) && !options.helmFlags.includes(SKIP_SCHEMA))
     notes.notChecked.push({ what: "the schema of the values, which may refer to a URL" });
-
-  const objects: DefinedObject[] = [];
-  const [, ...parts] = result.output.toString().split(/^# Source: [^/\n]+\/(.*?)\r?$/m);
-  for (let i = 0; i < parts.length; i += 2) {
-    const file = shown(path.join(source, parts[i]));
-    for (const object of await readRendered(parts[i + 1])) objects.push({ object, file });
-  }
-  return { objects, chart: { folder, release, flags } };
+  return { objects, chart };
 }
 
 /** Gives the copy the next patch version, and returns that. */

@@ -87,6 +87,13 @@ export class Repository {
   }
 }
 
+/** Returns false outside a repository. */
+export async function isUntracked(scratch: string, file: string): Promise<boolean> {
+  if (!findRepository(file)) return false;
+  const folder = new Repository(scratch, path.dirname(file));
+  return (await folder.ask("ls-files", "--others", "--", `:(literal)${path.basename(file)}`)) !== undefined;
+}
+
 /** A revision belongs to the repository in which the user works, also if the path lies in a submodule of it. */
 export async function findWorkingRepository(scratch: string, file: string): Promise<Repository | undefined> {
   const root = findRepository(file);

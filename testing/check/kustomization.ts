@@ -16,6 +16,8 @@ const PLUGIN_FIELDS = /^(generators|transformers|validators)$/i;
 /** kustomize ignores the case of a field. */
 const PATH_FIELDS =
   /^(resources|bases|components|crds|configurations|patches|patchesStrategicMerge|paths?|files|envs?|generators|transformers|validators|\w+FilePath)$/i;
+/** Below these fields, a `path` is the user's own key, or leads to a field of an object. */
+const FIELDS_WITHOUT_FILES = /^(metadata|labels|commonLabels|annotations|commonAnnotations|fields|fieldSpecs)$/i;
 /** kustomize downloads a file with such a name, or clones a repository. */
 const REMOTE = /^(\w+:\/\/|git::|[\w.-]+@[\w.-]+:|github\.com[/:])/i;
 const ORIGIN = "config.kubernetes.io/origin";
@@ -43,6 +45,7 @@ export async function readKustomization(tree: RevisionTree, folder: string): Pro
 
 /** Lists the paths in a kustomization or in a transformer's settings, each with its field. */
 export function listPaths(value: unknown, field = ""): [field: string, name: string][] {
+  if (FIELDS_WITHOUT_FILES.test(field)) return [];
   if (Array.isArray(value)) return value.flatMap((item) => listPaths(item, field));
   if (isRecord(value)) return Object.entries(value).flatMap(([key, item]) => listPaths(item, key));
   if (typeof value !== "string" || !PATH_FIELDS.test(field)) return [];

@@ -4,14 +4,11 @@
  */
 import { groupOf } from "../../api/kinds/kind.js";
 import { KINDS } from "../../api/kinds/registry.js";
-import type { PersistentVolumeClaimSpec } from "../../api/kinds/schema/api/core.v1.js";
-import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { isCrd } from "../../cluster/manifests/order.js";
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
 import { isVariantOf } from "../../diagnosis/objects/similar-names.js";
-import { subjectOf } from "../../diagnosis/objects/workloads.js";
-import { podReferences, referencesOf, usedKeys } from "../../diagnosis/references/table.js";
+import { fieldOf, listBuiltInReferences, listCustomReferences } from "./references.js";
 import type { ClusterNeed, DefinedObject, NamedNeed, RenderedRevision } from "./types.js";
 
 const BUILT_IN_GROUPS = new Set(["extensions", ...KINDS.map(({ group }) => group)]);
@@ -41,39 +38,20 @@ export function listForeignObjects(objects: readonly DefinedObject[]): DefinedOb
   return objects.filter((item) => isCustom(item) && !defined.includes(typeOf(item)));
 }
 
-function claimsOf({ object }: DefinedObject): PersistentVolumeClaimSpec[] {
-  const claims =
-    object.kind === "PersistentVolumeClaim" ? [object] : Reflect.get(object.spec ?? {}, "volumeClaimTemplates");
-  return (claims ?? []).map(({ spec }: { spec?: PersistentVolumeClaimSpec }) => spec ?? {});
-}
-
-function namesIn(item: DefinedObject, revision: RenderedRevision): NamedNeed[] {
+function listNamedBy(item: DefinedObject, revision: RenderedRevision): NamedNeed[] {
   const user = nameOf(item, revision);
-  const { namespace = revision.namespace } = user;
-  const subject = subjectOf(user.kind, item.object);
-  const need = (kind: string, name: unknown, rest?: Partial<NamedNeed>): NamedNeed[] =>
-    typeof name === "string" && name ? [{ ...inScope(kind, name, namespace), file: item.file, user, ...rest }] : [];
-  if (isCustom(item)) {
-    const issuer = user.kind === "Certificate" ? Reflect.get(item.object.spec ?? {}, "issuerRef") : undefined;
-    return [...need("Namespace", namespace), ...need(issuer?.kind ?? "Issuer", issuer?.name)];
-  }
-  const ofIngress = user.kind === "Ingress" ? referencesOf(subject) : [];
-  return [
-    ...need("Namespace", user.namespace),
-    ...podReferences(subject).flatMap((target) =>
-      need(target.kind, target.name, { keys: usedKeys(subject, target), isOptional: target.isOptional }),
-    ),
-    ...ofIngress.flatMap((target) => ("name" in target ? need(target.kind, target.name) : [])),
-    ...claimsOf(item).flatMap((claim) => [
-      ...need("StorageClass", claim.storageClassName),
-      ...need("PersistentVolume", claim.volumeName),
-    ]),
-  ];
+  const references = isCustom(item) ? listCustomReferences(item) : listBuiltInReferences(item);
+  if (user.namespace) references.unshift({ kind: "Namespace", name: user.namespace });
+  return references.map(({ kind, name, ...rest }) => ({
+    ...inScope(kind, name, user.namespace ?? revision.namespace),
+    file: item.file,
+    user,
+    ...rest,
+  }));
 }
 
-/** The API server reports an object that is malformed. */
 const listNamed = (revision: RenderedRevision): NamedNeed[] =>
-  revision.objects.flatMap((item) => unlessThrows(() => namesIn(item, revision)) ?? []);
+  revision.objects.flatMap((item) => listNamedBy(item, revision));
 
 export const mentions = ({ object }: DefinedObject, name: string): boolean =>
   JSON.stringify(object.spec ?? {}).includes(JSON.stringify(name));
@@ -94,7 +72,7 @@ export function listNeeds(revision: RenderedRevision): NamedNeed[] {
   const defined = indexOf(revision);
   // Claims and hand-made volumes can share a class that exists only as a name.
   const classesOfVolumes = revision.objects.flatMap(({ object }) =>
-    object.kind === "PersistentVolume" ? `StorageClass//${Reflect.get(object.spec ?? {}, "storageClassName")}` : [],
+    object.kind === "PersistentVolume" ? `StorageClass//${fieldOf(object.spec, "storageClassName")}` : [],
   );
   const required = listNamed(revision).filter(({ isOptional }) => !isOptional);
   return [...Map.groupBy(required, keyOfObject)].flatMap(([key, uses]) => {
@@ -106,7 +84,7 @@ export function listNeeds(revision: RenderedRevision): NamedNeed[] {
 
 export function listExpansionNeeds(revision: RenderedRevision, old: RenderedRevision): ClusterNeed[] {
   const former = indexOf(old);
-  const sizeOf = (item: DefinedObject) => claimsOf(item)[0].resources?.requests?.storage;
+  const sizeOf = ({ object }: DefinedObject) => fieldOf(object.spec, "resources", "requests", "storage");
   return [...indexOf(revision)].flatMap(([key, item]) => {
     const before = item.object.kind === "PersistentVolumeClaim" && former.get(key);
     const name = `that lets claim ${item.object.metadata.name} grow`;
@@ -114,6 +92,17 @@ export function listExpansionNeeds(revision: RenderedRevision, old: RenderedRevi
       ? { kind: "StorageClass", name, file: item.file, isNew: true }
       : [];
   });
+}
+
+/** The suffix that kustomize gives a generated ConfigMap or Secret: ten characters of a hash, in an alphabet of its own. */
+const CONTENT_HASH = /-[2456789bcdfghkmt]{10}$/;
+
+/** Whether the author has probably meant `defined`, which is not the object that is named. */
+function isMeantBy(need: NamedObject, defined: NamedObject): boolean {
+  if (defined.kind !== need.kind) return false;
+  const name = defined.name.replace(CONTENT_HASH, "");
+  if (name === need.name || defined.name === need.name) return true;
+  return defined.namespace === need.namespace && (isVariantOf(need.name, name) || isVariantOf(need.name, defined.name));
 }
 
 /** Returns a function that says how the input contradicts a need, if it does. */
@@ -129,10 +118,7 @@ export function createContradictionFinder(revision: RenderedRevision, old: Rende
     if (need.createdBy) return undefined;
     if (formerlyDefined?.has(keyOfObject(need))) return "this change has removed its definition";
     const meant = unused.find(
-      ({ kind, namespace, name }) =>
-        kind === need.kind &&
-        (namespace === need.namespace ? isVariantOf(need.name, name) : name === need.name) &&
-        !custom.some((item) => mentions(item, name)),
+      (defined) => isMeantBy(need, defined) && !custom.some((item) => mentions(item, defined.name)),
     );
     if (!meant) return undefined;
     const place = meant.namespace === need.namespace ? "" : ` in namespace ${meant.namespace}`;

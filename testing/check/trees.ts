@@ -18,6 +18,8 @@ export interface TreeReader {
   namesIn(folder: string): string[];
   /** The content of a link is its target. */
   read(files: readonly string[]): Promise<Buffer[]>;
+  /** A commit and an archive lack this. */
+  placeOnDisk?(file: string): string;
 }
 
 /** Linux has the same limit. */
@@ -48,7 +50,12 @@ export function readFolders(locate = (file: string) => file): TreeReader {
     assertFileSize(shown(locate(file)), lstatSync(locate(file)).size);
     return readFileSync(locate(file));
   }
-  return { typeOf, namesIn: (folder) => readdirSync(locate(folder)), read: async (files) => files.map(read) };
+  return {
+    typeOf,
+    namesIn: (folder) => readdirSync(locate(folder)),
+    read: async (files) => files.map(read),
+    placeOnDisk: locate,
+  };
 }
 
 /** Follows only the links that stay inside `boundary`, because a stranger's link could put any file into a report. */
@@ -78,6 +85,8 @@ export class RevisionTree {
     const real = await this.resolve(file);
     return real === undefined ? undefined : this.reader.typeOf(real);
   }
+
+  placeOnDisk = (file: string): string | undefined => this.reader.placeOnDisk?.(file);
 
   /** Outside a repository, no boundary is known, so a base such as `../base` may be anywhere. */
   async contains(file: string): Promise<boolean> {

@@ -1,6 +1,6 @@
 /** Divides a path into the charts, kustomizations and manifests that each get a cluster. */
 import path from "node:path";
-import { parseChartFile } from "./chart.js";
+import { parseChartFile } from "./chart-files.js";
 import { KUSTOMIZATION_FILES, listPaths, readKustomization } from "./kustomization.js";
 import { type FileFilter, isBelow, type RevisionTree } from "./trees.js";
 import type { CheckUnit } from "./types.js";

@@ -1,13 +1,10 @@
 /** Finds the old revision of a path. Rendering shows which one was found, so no cluster is started. */
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { renderPath } from "../../../testing/check/render.js";
-import type { RenderedRevision } from "../../../testing/check/types.js";
 import { manifest } from "../../diagnosis/support.js";
 import { hasTool } from "../../support/tools.js";
+import { namesIn, render } from "./rendering.js";
 import { CHART_FILE, chart, createProject } from "./support.js";
-
-type Project = ReturnType<typeof createProject>;
 
 const maps = (...names: string[]) => names.map((name) => manifest("v1", "ConfigMap", name));
 const kustomization = (folder: string, ...names: string[]) => ({
@@ -15,26 +12,6 @@ const kustomization = (folder: string, ...names: string[]) => ({
   [`${folder}/all.yaml`]: maps(...names),
 });
 const without = (files: object) => Object.fromEntries(Object.keys(files).map((name) => [name, undefined]));
-const namesIn = (revision: RenderedRevision | undefined) =>
-  revision?.objects.map(({ object }) => object.metadata.name).join();
-
-async function render({ folder, temporary }: Project, given: string, against: string) {
-  const previous = process.cwd();
-  const options = {
-    against,
-    valuesFiles: [],
-    helmFlags: [],
-    timeoutMs: 0,
-    minUptimeMs: 0,
-    cluster: {},
-    failsOn: () => false,
-    onProgress() {},
-  };
-  process.chdir(folder);
-  const { units } = await renderPath({ scratch: temporary, options }, given).finally(() => process.chdir(previous));
-  expect(units).toHaveLength(1);
-  return units[0];
-}
 
 /** Returns the names of the old objects, `new`, or why there is no verdict. */
 async function findOld(...args: Parameters<typeof render>): Promise<string> {
