@@ -3,18 +3,21 @@ import { isRecord } from "../../api/machinery/exact.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { parseDocument, type SourceDocument, splitDocuments } from "../../cluster/manifests/documents.js";
 import { createLineFinder } from "../../cluster/manifests/field-lines.js";
+import { findObjects } from "../../cluster/manifests/scan.js";
 import type { DryRun, ManifestProblem } from "../../ui/protocol/editor.js";
 
-const MAX_DOCUMENTS = 50;
+const MAX_OBJECTS = 50;
 const MAX_PROBLEMS = 20;
 const TIME_LIMIT_MS = 30_000;
 /** Aliases can expand a short text to millions of values. The check ends at a document that is longer as JSON. */
 const MAX_EXPANDED_LENGTH = 1024 * 1024;
+const OTHER_KINDS = new Set<unknown>(["Kustomization", "Config", "List"]);
 const DRY_RUN = "?dryRun=All&fieldValidation=Strict";
 
 /** An object as the learner wrote it, so any field may have another type. */
 type Manifest = { apiVersion?: string; kind?: string; metadata?: { name?: string; namespace?: string } };
 type Definition = Manifest & { spec?: { group?: string; names?: { kind?: string } } };
+type PlacedManifest = { readonly object: Manifest; readonly document: SourceDocument; readonly fieldPath: string };
 type ManifestError = { readonly message: string; readonly field?: string };
 
 /** Builds a URL path. Returns undefined if a segment could lead to another path. */
@@ -82,8 +85,7 @@ async function check(
   all: readonly Definition[],
 ): Promise<ManifestError[] | undefined> {
   const [group] = String(object.apiVersion).split("/");
-  if (object.kind === "List" || all.some(({ spec }) => spec?.group === group && spec.names?.kind === object.kind))
-    return;
+  if (all.some(({ spec }) => spec?.group === group && spec.names?.kind === object.kind)) return;
   const lacksDefined = (message = ""): boolean => {
     const words = message.toLowerCase().split(/[\s"]+/);
     const isNamed = ({ kind, metadata }: Manifest) =>
@@ -106,40 +108,51 @@ async function check(
   return unknown.length > 0 ? unknown : [{ message, field: field ?? status.field }];
 }
 
-function locate(document: SourceDocument, errors: readonly ManifestError[]): ManifestProblem[] {
+/** Keeps what is meant as an object, however flawed. Other YAML, such as a patch or a kubeconfig, is not for the API server. */
+function selectManifests(document: SourceDocument, value: unknown): PlacedManifest[] {
+  const manifests: PlacedManifest[] = [];
+  for (const found of isRecord(value) ? findObjects(value) : []) {
+    const object: unknown = "object" in found ? found.object : found.value;
+    const hasType = isRecord(object) && Object.keys(object).some((key) => /^(?:kind|apiVersion)$/i.test(key));
+    if (hasType && !OTHER_KINDS.has(object.kind)) manifests.push({ object, document, fieldPath: found.fieldPath });
+  }
+  return manifests;
+}
+
+function locate({ document, fieldPath }: PlacedManifest, errors: readonly ManifestError[]): ManifestProblem[] {
   if (errors.length === 0) return [];
   const lineOf = createLineFinder(document);
   return errors
     .slice(0, MAX_PROBLEMS)
-    .map(({ message, field }) => ({ message, line: field ? lineOf(`.${field}`) : undefined }));
+    .map(({ message, field }) => ({ message, line: field ? lineOf(`${fieldPath}.${field}`) : undefined }));
 }
 
 export async function dryRun(api: ClusterApi, text: string): Promise<DryRun> {
   const documents = splitDocuments(text.replace(/^\ufeff/, ""));
-  const objects = new Map<SourceDocument, Manifest>();
-  for (const document of documents.slice(0, MAX_DOCUMENTS)) {
+  let found: PlacedManifest[] = [];
+  for (const document of documents.slice(0, MAX_OBJECTS)) {
     // A class shares this process.
     await new Promise(setImmediate);
     try {
       const value = await parseDocument(document, "");
       if (JSON.stringify(value).length > MAX_EXPANDED_LENGTH) return { problems: [], isPartial: true };
-      // Other YAML, such as a patch, a kustomization or a kubeconfig, is not for the API server.
-      const hasType = isRecord(value) && Object.keys(value).some((key) => /^(?:kind|apiVersion)$/i.test(key));
-      if (hasType && !/^(?:Kustomization|Config)$/.test(`${value.kind}`)) objects.set(document, value);
+      found = found.concat(selectManifests(document, value));
     } catch (error) {
       const message = (error as Error).message.replace(/^[:,] /, "");
       return { problems: [{ message, line: Number(/line (\d+):/.exec(message)?.[1]) || undefined }], isPartial: true };
     }
   }
   const problems: ManifestProblem[] = [];
-  let isPartial = documents.length > MAX_DOCUMENTS || objects.size === 0;
+  const manifests = found.slice(0, MAX_OBJECTS);
+  const objects = manifests.map(({ object }) => object);
+  let isPartial = Math.max(documents.length, found.length) > MAX_OBJECTS || found.length === 0;
   // A webhook may delay each request.
   const deadline = performance.now() + TIME_LIMIT_MS;
-  for (const [document, object] of objects) {
+  for (const manifest of manifests) {
     if (problems.length >= MAX_PROBLEMS || performance.now() > deadline) return { problems, isPartial: true };
-    const errors = await check(api, object, [...objects.values()]).catch(() => undefined);
+    const errors = await check(api, manifest.object, objects).catch(() => undefined);
     isPartial ||= !errors;
-    problems.push(...locate(document, errors ?? []));
+    problems.push(...locate(manifest, errors ?? []));
   }
   return { problems, isPartial };
 }

@@ -229,6 +229,12 @@ describe("the editor's dry run", () => {
   it.each(["", "replicas: 2", "- a", "kind:Pod", "kind: Kustomization"])("does not claim to check %j", async (text) => {
     expect(await dryRun(api, text)).toEqual({ problems: [], isPartial: true });
   });
+  it("checks the items of a list", async () => {
+    const item = (name: string): string => `- apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: ${name}}\n`;
+    const list = `apiVersion: v1\nkind: List\nitems:\n${item("a")}`;
+    expect(await dryRun(api, list)).toEqual({ problems: [], isPartial: false });
+    expect(await problemsIn(list + item("B"))).toEqual([expect.stringMatching(/^9: metadata.name: /)]);
+  });
   it("limits its work for hostile text", async () => {
     const aliases = Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`).join("\n");
     expect(await problemsIn(`kind: Pod\na0: &a0 x\n${aliases}`)).toEqual([
