@@ -7,11 +7,12 @@ import { getRelease } from "../../api/kinds/releases/index.js";
 import { toClusterOptions } from "../../cluster/options/flags/cluster-options.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { UserError } from "../../host/user-error.js";
+import { limitAnnotations } from "../../testing/check/annotation-limit.js";
 import { formatAnnotations, formatReports, overallVerdict } from "../../testing/check/format.js";
 import { checkPaths } from "../../testing/check/index.js";
 import { formatMarkdown } from "../../testing/check/markdown.js";
 import type { PathReport } from "../../testing/check/record.js";
-import type { PathCheckOptions } from "../../testing/check/types.js";
+import { NoVerdictError, type PathCheckOptions } from "../../testing/check/types.js";
 import { green, print, printJson, printProgress, printStderr, red, warn } from "../output/print.js";
 
 export interface PathCheckRequest extends Omit<PathCheckOptions, "cluster" | "onProgress"> {
@@ -32,9 +33,9 @@ function validate(paths: readonly string[], { against, valuesFiles }: PathCheckR
   const missing = valuesFiles.find((file) => !existsSync(file));
   if (missing !== undefined) throw new UserError(`the values file ${missing} does not exist`, NO_VERDICT);
   if (against === "") throw new UserError("--against may not be empty: name a Git revision or a folder", NO_VERDICT);
-  if (against !== undefined && paths.includes("-"))
+  if (against !== undefined && paths.includes("-") && (paths.length > 1 || !existsSync(against)))
     throw new UserError(
-      "standard input has no old revision: save both versions in files, or leave --against out",
+      "standard input has no Git revision: check it on its own, and pass a file with the old objects to --against",
       NO_VERDICT,
     );
   if (against !== undefined && existsSync(against) && !existsSync(path.join(against, ".git")) && paths.length > 1)
@@ -46,7 +47,7 @@ function printOnGitHub(reports: readonly PathReport[], lines: readonly string[],
   const token = randomUUID();
   const toWorkspacePath = (file: string): string =>
     path.relative(process.env.GITHUB_WORKSPACE ?? ".", file).replaceAll(path.sep, "/");
-  for (const report of reports) write(...formatAnnotations(report, toWorkspacePath));
+  write(...limitAnnotations(reports.map((report) => formatAnnotations(report, toWorkspacePath))));
   if (lines.length > 0) write(`::stop-commands::${token}`, ...lines, `::${token}::`);
 }
 
@@ -77,7 +78,9 @@ export async function runPathCheck(paths: readonly string[], request: PathCheckR
   const { clusterFlags, json, allNotes, markdown } = request;
   const cluster = await toClusterOptions(clusterFlags, warn);
   const platform = `Kubernetes ${getRelease(cluster.kubernetesVersion).version}, environment ${cluster.environment ?? "local"}`;
-  const reports = await checkPaths(paths, { ...request, cluster, onProgress: printProgress });
+  const reports = await checkPaths(paths, { ...request, cluster, onProgress: printProgress }).catch((error) => {
+    throw error instanceof NoVerdictError ? new UserError(error.message, NO_VERDICT) : error;
+  });
   printProgress();
   const style = { platform, allNotes };
   const lines = json ? [] : formatReports(reports, { ...style, paint });

@@ -18,6 +18,7 @@ interface CheckFlags extends ListFlags {
   readonly timeout: string;
   readonly against?: string;
   readonly allowRemoval?: readonly string[];
+  readonly apiVersions?: readonly string[];
   readonly markdown?: string;
   readonly release?: string;
   readonly values?: readonly string[];
@@ -114,6 +115,11 @@ function addPathFlags(command: Command, helmFlags: string[]): Command {
   for (const [name, description] of Object.entries(HELM_SWITCHES))
     command.option(`--${name}`, description, () => helmFlags.push(`--${name}`));
   command
+    .option(
+      "--api-versions <list>",
+      "comma-separated APIs that a chart finds in the cluster, such as monitoring.coreos.com/v1; can be repeated",
+      (text, earlier: string[] = []) => [...earlier, ...text.split(",").map((entry) => entry.trim())],
+    )
     .option("--release <name>", "name of the Helm release (default: the chart's name)")
     .option("--markdown <file>", "also write the report to this file, for a pull request")
     .optionsGroup(OF_CLUSTER);

@@ -8,10 +8,11 @@ import type { Release } from "../../api/kinds/releases/types.js";
 import { decodeText } from "../../api/kinds/text.js";
 import { commandLine } from "../../client/explanations/commands.js";
 import { startCluster } from "../../cluster/index.js";
-import { listCrdVersions } from "./api-versions.js";
+import { exampleOf, isApiVersion, listCrdVersions } from "./api-versions.js";
 import { mayContain, parseChartFile, readOptional } from "./chart-files.js";
 import { borrowDependencies, copyChart } from "./dependencies.js";
 import { readRendered } from "./manifests.js";
+import { isCustom } from "./needs.js";
 import { runProgram } from "./programs.js";
 import { isBelow, type RevisionTree, shown } from "./trees.js";
 import {
@@ -115,14 +116,14 @@ async function renderInCluster({ scratch, options }: ChartRendering, args: reado
 
 async function runTemplate(
   source: string,
-  { folder, release, flags }: RenderedChart,
-  apiVersions: readonly string[],
+  { folder, release, flags, apiVersions }: RenderedChart,
+  bundled: readonly string[],
   rendering: ChartRendering,
 ): Promise<DefinedObject[]> {
   const { scratch, kubernetes } = rendering;
   // Without a cluster, Helm knows the versions of the built-in groups, but not their kinds.
   const kinds = getBuiltInKinds(kubernetes).map((kind) => `${apiVersionOf(kind)}/${kind.kind}`);
-  const args = [`--kube-version=${kubernetes.version}`, `--api-versions=${[...kinds, ...apiVersions]}`];
+  const args = [`--kube-version=${kubernetes.version}`, `--api-versions=${[...kinds, ...apiVersions, ...bundled]}`];
   if (!flags.includes(SKIP_CRDS)) args.push("--include-crds");
   args.push(...flags, "--", release, folder);
 
@@ -158,6 +159,20 @@ async function renderObjects(source: string, chart: RenderedChart, rendering: Ch
   return installed.length === bundled.length ? objects : runTemplate(source, chart, installed, rendering);
 }
 
+/** Keeps the entries of `--api-versions` that belong to other projects. The others depend on the version of Kubernetes. */
+function selectApiVersions({ options, kubernetes }: ChartRendering): string[] {
+  const served = getBuiltInKinds(kubernetes).flatMap((kind) => [
+    apiVersionOf(kind),
+    `${apiVersionOf(kind)}/${kind.kind}`,
+  ]);
+  const others = [...new Set(options.apiVersions).difference(new Set(served))];
+  const invalid = others.find((entry) => !isApiVersion(entry) || !isCustom(exampleOf(entry, "")));
+  if (invalid === undefined) return others;
+  throw new NoVerdictError(
+    `--api-versions has ${JSON.stringify(invalid)}, which is neither an API of Kubernetes ${kubernetes.version} nor that of another project\nWrite it as monitoring.coreos.com/v1 or monitoring.coreos.com/v1/ServiceMonitor, or choose another --kubernetes-version`,
+  );
+}
+
 export async function renderChart(
   tree: RevisionTree,
   source: string,
@@ -180,7 +195,9 @@ export async function renderChart(
   ];
   if (await refersToOtherSchemas(folder)) flags.push(SKIP_SCHEMA);
 
-  const chart = { folder, release, flags };
+  const apiVersions = selectApiVersions(rendering);
+  for (const entry of apiVersions) notes.needs.push({ kind: "API", name: entry, file: shown(source) });
+  const chart = { folder, release, flags, apiVersions };
   const objects = await renderObjects(source, chart, rendering);
   if (flags.includes(SKIP_SCHEMA) && !options.helmFlags.includes(SKIP_SCHEMA))
     notes.notChecked.push({ what: "the schema of the values, which may refer to a URL" });

@@ -1,6 +1,7 @@
 /** Reads revisions from Git's objects, because a checkout or an archive would run hooks and filters. */
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
+import { CHECK_OUT_ELSEWHERE, restoreFiltered } from "./git-filters.js";
 import { assertFileSize } from "./limits.js";
 import { runProgram } from "./programs.js";
 import { type EntryType, findRepository, isBelow, shown, type TreeReader } from "./trees.js";
@@ -15,6 +16,9 @@ interface CommitEntry {
   /** The repository or submodule that has the object. */
   readonly owner: Repository;
 }
+
+const missingObjectError = (name: string): Error =>
+  new NoVerdictError(`this clone lacks ${name}, and mockube downloads nothing\n${CHECK_OUT_ELSEWHERE}`);
 
 export class Repository {
   constructor(
@@ -73,7 +77,7 @@ export class Repository {
     const listing = await this.run(["cat-file", "--batch-check=%(objectsize)"], input);
     const lines = listing.output.toString().split("\n");
     const sizes = names.map((name, i) => {
-      if (!/^\d+$/.test(lines[i])) throw new NoVerdictError(`Git cannot read ${name}: fetch it`);
+      if (!/^\d+$/.test(lines[i])) throw missingObjectError(name);
       assertFileSize(name, Number(lines[i]));
       return Number(lines[i]);
     });
@@ -126,7 +130,7 @@ export async function readCommit(
 
   async function addTree(owner: Repository, id: string, folder: string): Promise<void> {
     const { isSuccess, output } = await owner.run(["ls-tree", "-rtz", id]);
-    if (!isSuccess) throw new NoVerdictError(`Git cannot read ${shown(folder)} in ${revision}: fetch it`);
+    if (!isSuccess) throw missingObjectError(`${shown(folder)} in ${revision}`);
     for (const [, mode, objectId, name] of output.toString().matchAll(/(\d+) \w+ (\w+)\t([^\0]*)\0/g)) {
       // A crafted commit can have entries such as `..`.
       if (name.split(/[/\\]/).some((part) => part === "." || part === "..")) continue;
@@ -149,7 +153,9 @@ export async function readCommit(
     for (const [owner, own] of Map.groupBy(files, (file) => entries.get(file)?.owner ?? top)) {
       const ids = own.map((file) => String(entries.get(file)?.id));
       const described = own.map((file) => `${shown(file)} in ${revision}`);
-      for (const [i, blob] of (await owner.readBlobs(ids, described)).entries()) contents.set(own[i], blob);
+      const blobs = await owner.readBlobs(ids, described);
+      const stored = own.map((file, i) => ({ file, id: ids[i], name: described[i], content: blobs[i] }));
+      for (const [i, content] of (await restoreFiltered(owner, stored)).entries()) contents.set(own[i], content);
     }
     return files.map((file) => contents.get(file) ?? Buffer.alloc(0));
   }

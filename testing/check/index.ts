@@ -1,6 +1,8 @@
 /** `mockube check PATH`: renders each unit, rehearses it in a temporary cluster, and judges the record. `format.ts` prints. */
+import os from "node:os";
 import { getRelease } from "../../api/kinds/releases/index.js";
 import { getBuiltInKinds } from "../../api/kinds/releases/kinds.js";
+import { assertDiskRoom } from "../../host/files/disk-headroom.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 import { type CheckedUnit, judge } from "./judge.js";
 import { mayHoldData, withMoves } from "./moves.js";
@@ -8,6 +10,8 @@ import type { PathReport } from "./record.js";
 import { rehearse } from "./rehearsal.js";
 import { type RenderedPath, renderPath } from "./render.js";
 import { NoVerdictError, type PathCheckOptions, type PathRun, type RenderedUnit } from "./types.js";
+
+const POD_FILES_BYTES = 16 * 1024 * 1024;
 
 function needsRehearsal({ current, old, reason, deletedFolders }: RenderedUnit): boolean {
   if (reason || !current) return false;
@@ -26,8 +30,8 @@ async function rehearseUnit(run: PathRun, unit: RenderedUnit): Promise<CheckedUn
   }
 }
 
-/** Returns a report for each unit. They are judged together, because objects move and acknowledgements apply across them. */
-export async function checkPaths(paths: readonly string[], options: PathCheckOptions): Promise<PathReport[]> {
+/** The units are judged together, because objects move and acknowledgements apply across them. */
+async function checkInTemporaryFolder(paths: readonly string[], options: PathCheckOptions): Promise<PathReport[]> {
   const { kubernetesVersion, featureGates } = options.cluster;
   const kinds = getBuiltInKinds(getRelease(kubernetesVersion, featureGates));
   const run = { scratch: createTemporaryFolder(), options };
@@ -40,8 +44,27 @@ export async function checkPaths(paths: readonly string[], options: PathCheckOpt
 
     const flags = (options.allowRemoval ?? []).map((name) => ({ name, source: "flag", base: process.cwd() }) as const);
     const allowances = [...flags, ...rendered.flatMap(({ trailers }) => trailers)];
-    return judge(checked, { ...options, kinds, allowances });
+    const reports = judge(checked, { ...options, kinds, allowances });
+    // Simulated programs keep their files on this disk, so it may be why they have failed.
+    const hasFailure = reports.some(({ verdict, workloads }) => verdict === "failed" && workloads > 0);
+    if (hasFailure) assertDiskRoom(run.scratch, POD_FILES_BYTES);
+    return reports;
   } finally {
     await removeTemporaryFolder(run.scratch);
+  }
+}
+
+const FULL_DISK_CODES = new Set<unknown>(["ENOSPC", "EDQUOT"]);
+
+/** Returns a report for each unit. Throws a `NoVerdictError` if the disk is full. */
+export async function checkPaths(paths: readonly string[], options: PathCheckOptions): Promise<PathReport[]> {
+  try {
+    return await checkInTemporaryFolder(paths, options);
+  } catch (error) {
+    if (!FULL_DISK_CODES.has((error as NodeJS.ErrnoException).code)) throw error;
+    const variable = process.platform === "win32" ? "TEMP" : "TMPDIR";
+    throw new NoVerdictError(
+      `no space is left in ${os.tmpdir()}, which has the files of the check. Free some, or set ${variable} to another folder`,
+    );
   }
 }

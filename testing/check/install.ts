@@ -16,6 +16,7 @@ import { createFinding, findMentioned } from "./findings.js";
 import { indexOf, nameOf } from "./needs.js";
 import { runProgram } from "./programs.js";
 import { refusesPruning } from "./protection.js";
+import { needsServerSideApply } from "./server-side.js";
 import type { StandIns } from "./stand-ins.js";
 import type { DefinedObject, FileFinding, RenderedChart, RenderedRevision } from "./types.js";
 
@@ -96,7 +97,8 @@ function explainRefusals(
   file: string,
 ): FileFinding[] {
   return error.split(/\n(?=Error|error|The |resource mapping|unable to|\[)/).map((text) => {
-    const item = items[Number(/object-(\d+)\.json/.exec(text)?.[1])] ?? findMentioned(text, items);
+    const index = items.length === 1 ? 0 : Number(/object-(\d+)\.json/.exec(text)?.[1]);
+    const item = items[index] ?? findMentioned(text, items);
     const message = text
       .replace(/resource mapping not found .*?(?=no matches)|\nensure CRDs are installed first/g, "")
       .replace(/error when applying patch:.*?\nfor: /s, "")
@@ -113,10 +115,43 @@ function explainRefusals(
   });
 }
 
-async function applyManifests(
-  { cluster, standIns, scratch, file }: Installer,
+async function runKubectlApply(
+  { cluster, scratch, file }: Installer,
   revision: RenderedRevision,
+  items: readonly DefinedObject[],
+  flags: readonly string[] = [],
 ): Promise<FileFinding[]> {
+  if (items.length === 0) return [];
+  const folder = await mkdtemp(path.join(scratch, "apply-"));
+  for (const [i, item] of items.entries()) {
+    const written = item.written ?? item.object;
+    const object = { ...written, metadata: { ...written.metadata, namespace: nameOf(item, revision).namespace } };
+    await writeFile(path.join(folder, `object-${String(i).padStart(6, "0")}.json`), stringifyLossless(object));
+  }
+  const command = ["kubectl", "apply", ...flags, "--filename", folder];
+  const { isSuccess, error } = await runProgram(scratch, command, { kubeconfig: cluster.kubeconfigFile });
+  return isSuccess ? [] : explainRefusals(error, items, revision, file);
+}
+
+/** An object that has shrunk stays with server-side apply, because the other would not remove its old fields. */
+function selectServerSide(
+  revision: RenderedRevision,
+  old: RenderedRevision | undefined,
+): Set<DefinedObject | undefined> {
+  const current = indexOf(revision);
+  const selected = new Set<DefinedObject | undefined>();
+  for (const each of old ? [old, revision] : [revision])
+    for (const [key, item] of indexOf(each))
+      if (needsServerSideApply(item, nameOf(item, each).namespace)) selected.add(current.get(key));
+  return selected;
+}
+
+async function applyManifests(
+  installer: Installer,
+  revision: RenderedRevision,
+  old: RenderedRevision | undefined,
+): Promise<FileFinding[]> {
+  const { cluster, standIns } = installer;
   const { namespace } = revision;
   const refusals: FileFinding[] = [];
   const applyDirectly = async (item: DefinedObject): Promise<unknown> =>
@@ -131,18 +166,10 @@ async function applyManifests(
 
   const others = sortByInstallOrder(revision.objects.filter(({ object }) => !isNamespaceOrCrd(object)));
   const named = others.filter(({ object }) => object.metadata.name);
-  if (named.length > 0) {
-    const folder = await mkdtemp(path.join(scratch, "apply-"));
-    for (const [i, item] of named.entries()) {
-      const written = item.written ?? item.object;
-      const object = { ...written, metadata: { ...written.metadata, namespace: nameOf(item, revision).namespace } };
-      await writeFile(path.join(folder, `object-${String(i).padStart(6, "0")}.json`), stringifyLossless(object));
-    }
-    const { isSuccess, error } = await runProgram(scratch, ["kubectl", "apply", "--filename", folder], {
-      kubeconfig: cluster.kubeconfigFile,
-    });
-    if (!isSuccess) refusals.push(...explainRefusals(error, named, revision, file));
-  }
+  const serverSide = selectServerSide(revision, old);
+  const { large = [], small = [] } = Object.groupBy(named, (item) => (serverSide.has(item) ? "large" : "small"));
+  refusals.push(...(await runKubectlApply(installer, revision, large, ["--server-side", "--force-conflicts"])));
+  refusals.push(...(await runKubectlApply(installer, revision, small)));
   for (const item of others) if (!item.object.metadata.name) await applyDirectly(item);
   return refusals;
 }
@@ -220,7 +247,7 @@ export async function install(
   if (revision.chart) await standIns.prepare(cluster, revision);
   const refusals = await (revision.chart
     ? installChart(installer, revision, revision.chart)
-    : applyManifests(installer, revision));
+    : applyManifests(installer, revision, old));
   if (old && !revision.chart && refusals.length === 0) await prune(installer, old, revision);
   await cluster.time.advance(CREATION_MS);
   await standIns.complete(cluster);

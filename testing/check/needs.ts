@@ -9,6 +9,7 @@ import { isCrd } from "../../cluster/manifests/order.js";
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
 import { isVariantOf } from "../../diagnosis/objects/similar-names.js";
 import { fieldOf, listBuiltInReferences, listCustomReferences } from "./references.js";
+import { needsServerSideApply } from "./server-side.js";
 import type { ClusterNeed, DefinedObject, NamedNeed, RenderedRevision } from "./types.js";
 
 const BUILT_IN_GROUPS = new Set(["extensions", ...KINDS.map(({ group }) => group)]);
@@ -42,8 +43,10 @@ function listNamedBy(item: DefinedObject, revision: RenderedRevision): NamedNeed
   const user = nameOf(item, revision);
   const references = isCustom(item) ? listCustomReferences(item) : listBuiltInReferences(item);
   if (user.namespace) references.unshift({ kind: "Namespace", name: user.namespace });
+  if (!revision.chart && needsServerSideApply(item, user.namespace))
+    references.push({ kind: "ServerSideApply", name: `${user.kind.toLowerCase()}/${user.name}` });
   return references.map(({ kind, name, ...rest }) => ({
-    ...inScope(kind, name, user.namespace ?? revision.namespace),
+    ...(user.namespace ? inScope(kind, name, user.namespace) : { kind, name }),
     file: item.file,
     user,
     ...rest,

@@ -3,6 +3,7 @@ import path from "node:path";
 import { buffer, text } from "node:stream/consumers";
 import { spawn } from "cross-spawn";
 import { pointToKubeconfig } from "../../client/kubeconfig/variables.js";
+import { noSpaceError } from "../../host/files/disk-headroom.js";
 import { withWatchdog } from "../../runtimes/local/watchdog.js";
 import { NoVerdictError } from "./types.js";
 
@@ -45,13 +46,19 @@ function isolatedEnvironment(scratch: string, kubeconfig = path.join(scratch, "n
   };
 }
 
+/** In a partial clone, Git would download what it lacks. Versions that do not know the first variable obey the second. */
+const OFFLINE_GIT = { GIT_NO_LAZY_FETCH: "1", GIT_ALLOW_PROTOCOL: "none" };
+
+/** Source: the errors of Go's system calls. */
+const FULL_DISK = /: (no space left on device|disk quota exceeded)/;
+
 /** `scratch` is the temporary folder of the check. If mockube is killed, the program ends too. */
 export async function runProgram(
   scratch: string,
   [program, ...args]: readonly string[],
   { kubeconfig, input, signal }: RunProgramOptions = {},
 ): Promise<ProgramResult> {
-  const env = program === "git" ? process.env : isolatedEnvironment(scratch, kubeconfig);
+  const env = program === "git" ? { ...process.env, ...OFFLINE_GIT } : isolatedEnvironment(scratch, kubeconfig);
   const child = withWatchdog((mark) =>
     spawn(program, args, { env: { ...env, ...mark }, signal, killSignal: "SIGKILL" }),
   );
@@ -63,6 +70,7 @@ export async function runProgram(
     });
   });
   const [code, output, error] = await Promise.all([exited, buffer(child.stdout!), text(child.stderr!)]);
+  if (code !== 0 && FULL_DISK.test(error)) throw noSpaceError(scratch);
   const lines = error.split("\n").filter((line) => !WARNING.test(line));
   return { isSuccess: code === 0, output, error: lines.join("\n").trim() };
 }

@@ -1,6 +1,6 @@
 /** The first step: divides a path into units, and renders both revisions of each in a temporary folder. */
 import { randomUUID } from "node:crypto";
-import { existsSync, realpathSync } from "node:fs";
+import { createReadStream, existsSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { getRelease } from "../../api/kinds/releases/index.js";
 import { placeOf, type RemovalAllowance } from "./allowances.js";
@@ -10,8 +10,8 @@ import { renderKustomization } from "./kustomization.js";
 import { assertFileSize, assertPodCount } from "./limits.js";
 import { fillInValues, normalize, readManifestFiles } from "./manifests.js";
 import { pairRenames, type RenameCandidate } from "./moves.js";
-import { type OldSource, openSources, type PathSources } from "./sources.js";
-import { isBelow, type RevisionTree, shown } from "./trees.js";
+import { type OldSource, openSources, openWorkingTree, type PathSources } from "./sources.js";
+import { isBelow, type RevisionTree, shown, treeOfFile } from "./trees.js";
 import {
   type CheckUnit,
   type DefinedObject,
@@ -42,13 +42,13 @@ const STANDARD_INPUT = "-";
 
 const emptyNotes = (): RenderNotes => ({ findings: [], needs: [], notChecked: [] });
 
-async function readStandardInput(): Promise<Buffer> {
+async function readStream(stream: AsyncIterable<Buffer>, name: string): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
-  for await (const chunk of process.stdin) {
+  for await (const chunk of stream) {
     chunks.push(chunk);
     size += chunk.length;
-    assertFileSize("standard input", size);
+    assertFileSize(name, size);
   }
   return Buffer.concat(chunks);
 }
@@ -59,7 +59,8 @@ async function readFiles(
   namespace: string,
   notes: RenderNotes,
 ): Promise<DefinedObject[]> {
-  const contents = files[0] === STANDARD_INPUT ? [await readStandardInput()] : await tree.read(files);
+  const contents =
+    files[0] === STANDARD_INPUT ? [await readStream(process.stdin, "standard input")] : await tree.read(files);
   const named = files.map((file, i) => [file, contents[i]] as const);
   return readManifestFiles(named, namespace, notes);
 }
@@ -283,18 +284,37 @@ function selectTrailers({ repository, old }: PathSources, root: string): Removal
   });
 }
 
+/** `against` can be a pipe, as in `<(helm template old)`. */
+async function renderOldInput(run: PathRun, against: string): Promise<RenderedRevision> {
+  const isFolder = statSync(against).isDirectory();
+  const root = isFolder ? realpathSync(against) : path.resolve(against);
+  const content = isFolder ? undefined : await readStream(createReadStream(against), against);
+  const tree = content ? treeOfFile(root, content) : (await openWorkingTree(root)).tree;
+  const [unit, other] = await findUnits(tree, root);
+  const isComparable = unit && !other && unit.type !== "chart";
+  const old = isComparable && (await renderOld(run, tree, unit, { tree, chart: undefined, path: root }));
+  if (old) return old;
+  throw new NoVerdictError(`${against} is no old version of standard input\nName manifests, or one kustomization`);
+}
+
+async function renderInput(run: PathRun): Promise<RenderedPath> {
+  const { against } = run.options;
+  const { tree, repository } = await openWorkingTree(process.cwd());
+  const rendered = await renderCurrent(run, tree, { type: "manifests", path: STANDARD_INPUT, files: [STANDARD_INPUT] });
+  const unit = { ...rendered, repository };
+  if (against === undefined || !unit.current) return { units: [unit], trailers: [] };
+  return { units: [await withOld(unit, () => renderOldInput(run, against))], trailers: [] };
+}
+
 async function renderUnits(run: PathRun, given: string): Promise<RenderedPath> {
-  const isInput = given === STANDARD_INPUT;
-  if (!isInput && !existsSync(given)) throw new NoVerdictError("there is no such file or folder");
-  const root = isInput ? process.cwd() : realpathSync(given);
+  if (given === STANDARD_INPUT) return renderInput(run);
+  if (!existsSync(given)) throw new NoVerdictError("there is no such file or folder");
+  const root = realpathSync(given);
   const sources = await openSources(run, root);
   const { tree, old, repository } = sources;
-  const found: CheckUnit[] = isInput
-    ? [{ type: "manifests", path: given, files: [given] }]
-    : await findUnits(tree, root);
 
   const rendered: RenderedUnit[] = [];
-  for (const unit of found) rendered.push(await renderCurrent(run, tree, unit));
+  for (const unit of await findUnits(tree, root)) rendered.push(await renderCurrent(run, tree, unit));
   const present = rendered.filter((unit) => !hasNoManifests(unit));
   const paired = old ? await addOldRevisions(run, tree, old, root, present) : present;
   // A report of files without objects says why each was left out.

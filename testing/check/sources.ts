@@ -94,6 +94,11 @@ async function assertUnambiguous(scratch: string, against: string, root: string)
   );
 }
 
+export async function openWorkingTree(root: string): Promise<PathSources> {
+  const repository = findRepository(root);
+  return { tree: new RevisionTree(await unpackRoot(readFolders(), root), findBoundary(root, repository)), repository };
+}
+
 /** `root` is the real, absolute path. */
 export async function openSources({ scratch, options: { against } }: PathRun, root: string): Promise<PathSources> {
   if (against !== undefined && !existsSync(against)) {
@@ -103,10 +108,8 @@ export async function openSources({ scratch, options: { against } }: PathRun, ro
     const tree = new RevisionTree(reader, repository.root);
     return { tree, repository: repository.root, old: await openRevision(repository, against, root) };
   }
-  const repository = findRepository(root);
-  const boundary = findBoundary(root, repository);
-  const tree = new RevisionTree(await unpackRoot(readFolders(), root), boundary);
+  const { tree, repository } = await openWorkingTree(root);
   if (against === undefined) return { tree, repository };
   await assertUnambiguous(scratch, against, root);
-  return { tree, repository, old: await openCopy(against, root, boundary) };
+  return { tree, repository, old: await openCopy(against, root, findBoundary(root, repository)) };
 }

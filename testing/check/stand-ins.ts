@@ -8,6 +8,7 @@ import type { Cluster } from "../../cluster/cluster.js";
 import { HOST_PATH_PROVISIONER } from "../../controllers/volume/classes.js";
 import { findDriverModel } from "../../controllers/volume/driver/models.js";
 import { formatObject, keyOfObject } from "../../diagnosis/findings/finding.js";
+import { exampleOf } from "./api-versions.js";
 import { STAND_IN_VALUE } from "./manifests.js";
 import { indexOf, listForeignObjects, listNeeds, nameOf, typeOf } from "./needs.js";
 import type { ClusterNeed, DefinedObject, NamedNeed, RenderedRevision } from "./types.js";
@@ -113,10 +114,11 @@ export class StandIns {
       await cluster.delete(formatObject(standIn), { namespace: standIn.namespace }).catch(() => {});
     }
     // Helm installs the folder crds only once.
-    await this.supplyCrds(
-      cluster,
-      revision.objects.filter(({ file }) => !(isUpgrade && revision.chart && /(^|\/)crds\//.test(file))),
+    const installed = revision.objects.filter(
+      ({ file }) => !(isUpgrade && revision.chart && /(^|\/)crds\//.test(file)),
     );
+    const examples = revision.chart?.apiVersions.map((entry) => exampleOf(entry, "")) ?? [];
+    await this.supplyCrds(cluster, [...installed, ...examples]);
     const namespace = { kind: "Namespace", name: revision.namespace, file: "" };
     const early = this.needs.filter(({ kind }) => !MAY_BE_CREATED.test(kind));
     for (const need of [

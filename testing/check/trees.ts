@@ -6,6 +6,7 @@ import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from "
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import { readLfsPointer } from "./lfs-pointer.js";
 import { assertFileSize } from "./limits.js";
 import { NoVerdictError } from "./types.js";
 
@@ -25,6 +26,8 @@ export interface TreeReader {
 /** Linux has the same limit. */
 const MAX_LINKS = 40;
 const MAX_FILES = 50_000;
+/** Other files, such as a chart's logo, can stay pointers of Git LFS. */
+const NEEDED_FILE = /\.(tgz|tar\.gz|ya?ml)$/i;
 
 export const isBelow = (file: string, folder: string): boolean =>
   !/^\.\.(?:[/\\]|$)/.test(path.relative(folder, file)) && path.parse(file).root === path.parse(folder).root;
@@ -48,7 +51,10 @@ export function readFolders(locate = (file: string) => file): TreeReader {
   function read(file: string): Buffer {
     if (typeOf(file) === "link") return readlinkSync(locate(file), "buffer");
     assertFileSize(shown(locate(file)), lstatSync(locate(file)).size);
-    return readFileSync(locate(file));
+    const content = readFileSync(locate(file));
+    if (NEEDED_FILE.test(file) && readLfsPointer(content))
+      throw new NoVerdictError(`Git LFS has not downloaded ${shown(locate(file))}\nRun git lfs pull first`);
+    return content;
   }
   return {
     typeOf,
@@ -125,4 +131,14 @@ export class RevisionTree {
       await writeFile(copy, content);
     }
   }
+}
+
+/** For a file that can be read only once. */
+export function treeOfFile(file: string, content: Buffer): RevisionTree {
+  const reader: TreeReader = {
+    typeOf: (other) => (other === file ? "file" : undefined),
+    namesIn: () => [],
+    read: async (files) => files.map(() => content),
+  };
+  return new RevisionTree(reader, file);
 }

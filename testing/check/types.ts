@@ -14,6 +14,8 @@ export interface PathCheckOptions {
   readonly valuesFiles: readonly string[];
   /** Flags for Helm, such as `--set=a=b`. */
   readonly helmFlags: readonly string[];
+  /** What the user's cluster serves, for a chart's `.Capabilities.APIVersions`. */
+  readonly apiVersions?: readonly string[] | undefined;
   /** Both are measured on the cluster's clock. */
   readonly timeoutMs: number;
   readonly minUptimeMs: number;
@@ -51,6 +53,8 @@ export interface RenderedChart {
   readonly folder: string;
   readonly release: string;
   readonly flags: readonly string[];
+  /** The APIs of other projects that its cluster must serve. */
+  readonly apiVersions: readonly string[];
 }
 
 /** One version of a unit. */
