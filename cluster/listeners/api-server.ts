@@ -25,9 +25,6 @@ import { routeForkRequests } from "./fork-paths.js";
 import { avoidLastPort } from "./last-port.js";
 import { observeClients } from "./observe-clients.js";
 
-/** A private option of `startCluster`, for a cluster that only installs. It breaks `kubectl explain`. */
-export const LEAN_OPENAPI = Symbol("lean OpenAPI");
-
 /** Builds the HTTP server's options. `isReady` provides the state for /readyz. */
 export function httpServerOptions(
   plane: PlaneWith<"config" | "storage" | "api" | "time" | "components" | "listeners" | "lifecycle">,
@@ -62,7 +59,7 @@ export function httpServerOptions(
     extraMetrics: () =>
       plane.components.controllerContext.queueMetrics.text() + (plane.listeners.dns?.metrics.text() ?? ""),
     control: plane.listeners.controlRoutes(),
-    hasLeanOpenApi: LEAN_OPENAPI in options,
+    hasLeanOpenApi: launcherSettings(options).hasLeanOpenApi,
     maxManifestBytes: maxManifestBytes(options),
     isStopping: () => plane.lifecycle.isStopping,
     onInternalError: (error, request) =>

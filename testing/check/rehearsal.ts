@@ -7,7 +7,6 @@ import { PODS } from "../../client/api.js";
 import { manualClock } from "../../client/clock/clock.js";
 import type { Cluster } from "../../cluster/cluster.js";
 import { startCluster } from "../../cluster/index.js";
-import { LEAN_OPENAPI } from "../../cluster/listeners/api-server.js";
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/options/launcher-settings.js";
 import { isHelmTest } from "../../diagnosis/objects/workloads.js";
@@ -39,7 +38,7 @@ function startRehearsalCluster(
 ): Promise<Cluster> {
   const objects = revisions.flatMap((revision) => revision.objects);
   const groups = new Set(listForeignObjects(objects).map(({ object }) => groupOf(object.apiVersion)));
-  const options: LauncherOptions & { readonly [LEAN_OPENAPI]: true } = {
+  const options: LauncherOptions = {
     ...given,
     environment: given.environment ?? "local",
     nodePools: given.nodePools ?? (given.nodes === undefined ? planNodePools(objects) : undefined),
@@ -53,8 +52,7 @@ function startRehearsalCluster(
     shortestStopMs: SHORTEST_STOP_MS,
     requests: false,
     onNotice() {},
-    [LEAN_OPENAPI]: true,
-    [LAUNCHER_SETTINGS]: { isOpaque: standIns.feeds },
+    [LAUNCHER_SETTINGS]: { isOpaque: standIns.feeds, hasLeanOpenApi: true },
   };
   return startCluster(options);
 }

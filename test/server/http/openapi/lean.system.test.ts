@@ -5,7 +5,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { startCluster } from "../../../../cluster/index.js";
-import { LEAN_OPENAPI } from "../../../../cluster/listeners/api-server.js";
+import { LAUNCHER_SETTINGS } from "../../../../cluster/options/launcher-settings.js";
 import { deployment } from "../../../diagnosis/support.js";
 import { hasTool } from "../../../support/tools.js";
 
@@ -14,7 +14,7 @@ const variables = (...names: string[]) => names.map((name) => ({ name, value: "1
 it.runIf(hasTool("kubectl"))("lets kubectl merge lists by their keys, and refuse unknown fields", async () => {
   const folder = mkdtempSync(path.join(tmpdir(), "lean-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  await using cluster = await startCluster({ nodes: 0, ...{ [LEAN_OPENAPI]: true } });
+  await using cluster = await startCluster({ nodes: 0, ...{ [LAUNCHER_SETTINGS]: { hasLeanOpenApi: true } } });
   const kubectl = (...args: string[]) =>
     promisify(execFile)("kubectl", ["--kubeconfig", cluster.kubeconfigFile, "--cache-dir", folder, ...args]);
   function apply(container: object) {
