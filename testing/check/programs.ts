@@ -40,6 +40,8 @@ function isolatedEnvironment(scratch: string, kubeconfig = path.join(scratch, "n
     HELM_BURST_LIMIT: "10000",
     KUBECACHEDIR: path.join(scratch, "kubectl"),
     KUBERC: "off",
+    // These programs are short-lived, so fewer garbage collections save more time than they cost memory.
+    GOGC: "400",
     HTTP_PROXY: DEAD_PROXY,
     HTTPS_PROXY: DEAD_PROXY,
     GIT_ALLOW_PROTOCOL: "none",

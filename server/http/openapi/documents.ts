@@ -9,6 +9,7 @@ import { type Descriptions, loadDescriptions } from "../../../api/kinds/schema/d
 import { escapeGoJson } from "../../../api/machinery/go-json.js";
 import { customRoutes, defineCustom } from "./custom.js";
 import { HASHES } from "./hashes.js";
+import { buildLeanDocument } from "./lean.js";
 import type { OpenApiDocument, OpenApiOperation } from "./model.js";
 import { groupRoute, ROOT_DOCUMENTS, versionRoute } from "./non-resource.js";
 import { encode } from "./protobuf/encode.js";
@@ -29,6 +30,8 @@ export interface OpenApiDocuments {
   readonly names: readonly string[];
   /** A v3 document by its name. */
   v3(name: string): RenderedDocument | undefined;
+  /** Like `v3`, but a group version has only what clients need for installing. It keeps the hash of the full one. */
+  leanV3(name: string): RenderedDocument | undefined;
 }
 
 /** The kinds of one group version; `custom` when CustomResourceDefinitions define them. */
@@ -181,6 +184,17 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
   const getOrBuild = (key: string, build: () => RenderedDocument): RenderedDocument => {
     return rendered.getOrInsertComputed(key, build);
   };
+  function v3(name: string): RenderedDocument | undefined {
+    const build = builders.get(name);
+    return build && getOrBuild(name, build);
+  }
+  function leanV3(name: string): RenderedDocument | undefined {
+    const full = v3(name);
+    const groupVersion = groupVersions.get(name);
+    if (!full || !groupVersion) return full;
+    const serialize = (): string => serializeDocument(buildLeanDocument(routesOfVersion(groupVersion, text)));
+    return render(serialize, full.lastModified, protobufV3, full.hash);
+  }
   const buildV2 = (): RenderedDocument => {
     const routes = [
       ...Object.values(ROOT_DOCUMENTS),
@@ -193,10 +207,8 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
   return {
     findCached: (name, expectedKinds) => (sameKinds(kindsOf(name), expectedKinds) ? rendered.get(name) : undefined),
     names: [...builders.keys()].sort(),
-    v3(name) {
-      const build = builders.get(name);
-      return build && getOrBuild(name, build);
-    },
+    v3,
+    leanV3,
     v2: () => getOrBuild("v2", buildV2),
   };
 }

@@ -1,33 +1,22 @@
 /**
- * Reduces a v3 document to what kubectl and Helm need for installing. They parse the whole document again for every
+ * Builds a v3 document with only what kubectl and Helm need for installing. They parse the whole document again for every
  * object, which takes far longer than the object's request.
  */
-import type { OpenApiDocument } from "./model.js";
-import type { RenderedDocument } from "./rendered.js";
-
-interface PathItem {
-  readonly patch?: { readonly parameters?: readonly { readonly name: string }[] };
-}
-
-const leanDocuments = new WeakMap<RenderedDocument, RenderedDocument>();
-
-const withoutDescriptions = (key: string, value: unknown): unknown => (key === "description" ? undefined : value);
+import type { OpenApiDocument, OpenApiOperation } from "./model.js";
 
 /** Clients read from a kind's PATCH operation whether the server validates fields, and which patches it accepts. */
-function keepPatchOperations(paths: Record<string, PathItem>): OpenApiDocument {
-  return Object.fromEntries(
-    Object.entries(paths).flatMap(([path, { patch }]) => {
-      const parameters = patch?.parameters?.filter(({ name }) => name === "fieldValidation");
-      return patch ? [[path, { patch: { ...patch, parameters, responses: undefined } }]] : [];
-    }),
-  );
+function buildPatchOperation({ params, consumes, gvk }: OpenApiOperation): OpenApiDocument {
+  const validation = params.filter(({ name }) => name === "fieldValidation");
+  return {
+    parameters: validation.map((param) => ({ name: param.name, in: param.in })),
+    requestBody: { content: Object.fromEntries(consumes.map((type) => [type, {}])) },
+    "x-kubernetes-group-version-kind": { group: gvk?.group, version: gvk?.version, kind: gvk?.kind },
+  };
 }
 
-export function toLeanDocument(full: RenderedDocument): RenderedDocument {
-  return leanDocuments.getOrInsertComputed(full, () => {
-    const document = JSON.parse(full.json.toString());
-    // For a patch, kubectl then takes the schemas from the v2 document, which it parses only once.
-    const lean = { ...document, paths: keepPatchOperations(document.paths), components: {} };
-    return { ...full, json: Buffer.from(JSON.stringify(lean, withoutDescriptions)) };
-  });
+export function buildLeanDocument(routes: readonly OpenApiOperation[]): OpenApiDocument {
+  const patches = routes.filter(({ method, path }) => method === "patch" && path.endsWith("/{name}"));
+  const paths = Object.fromEntries(patches.map((route) => [route.path, { patch: buildPatchOperation(route) }]));
+  // For a patch, kubectl then takes the schemas from the v2 document, which it parses only once.
+  return { openapi: "3.0.0", paths, components: {} };
 }

@@ -3,7 +3,6 @@ import { forEachYielding } from "../../cooperative-tasks.js";
 import { parseAccept } from "../accept.js";
 import type { NonResourceRequest } from "../non-resource-request.js";
 import type { OpenApiDocuments } from "./documents.js";
-import { toLeanDocument } from "./lean.js";
 import type { RenderedDocument } from "./rendered.js";
 
 interface OpenApiFormat {
@@ -97,8 +96,7 @@ export function serveV3(
   { request, reply, query }: NonResourceRequest,
   isLean = false,
 ): void {
-  const full = documents.v3(name);
-  const document = full && isLean ? toLeanDocument(full) : full;
+  const document = isLean ? documents.leanV3(name) : documents.v3(name);
   if (!document) {
     sendEmpty(reply, 404);
     return;
