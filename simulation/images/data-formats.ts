@@ -26,7 +26,7 @@ export interface DatabaseRelease {
   readonly version: string;
 }
 
-export interface DataConflict {
+interface DataConflict {
   readonly reason: string;
   /** False if it also depends on what the old server has written. */
   readonly isCertain: boolean;

@@ -2,6 +2,7 @@
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { digestOf } from "../../diagnosis/containers/credentials.js";
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
+import { IGNORE_WARNINGS } from "../../diagnosis/findings/ignored.js";
 import { type Conclusion, createFinding } from "./findings.js";
 import { judgeAvailability } from "./judge-availability.js";
 import { judgeCrdsFolder, judgeSecrets, judgeVariables } from "./judge-configuration.js";
@@ -37,6 +38,7 @@ function conclude(unit: RehearsedRevisions, observed: readonly ObservedFinding[]
   const isFailing = selectObjects(failures.map(({ object }) => object));
   const staleSecrets = observed.filter(({ finding }) => finding.code === "StaleSecret" && finding.severity !== "note");
   const isStaleSecret = selectObjects(staleSecrets.map(({ subject }) => subject));
+  const isUnfinished = selectObjects(findings.filter(({ code }) => code === "NotReady").map(({ object }) => object));
 
   const conclusions: Conclusion[] = [];
   for (const record of steps) {
@@ -44,7 +46,9 @@ function conclude(unit: RehearsedRevisions, observed: readonly ObservedFinding[]
     // Half of an upgrade says nothing about the whole.
     if (refusals.length > 0) continue;
     if (availability) conclusions.push(...inStep(judgeAvailability(availability, isFailing), record));
-    conclusions.push(...judgeVariables(staleVariables, isStaleSecret));
+    // A rollout that is stuck has old pods which it was going to replace.
+    const lasting = staleVariables.filter(({ workload }) => !isUnfinished(workload) && !isFailing(workload));
+    conclusions.push(...judgeVariables(lasting, isStaleSecret));
     conclusions.push(...judgeSecrets(changedSecrets, isStaleSecret));
   }
   if (inventories) conclusions.push(...judgeDatabases(inventories, isFailing));
@@ -70,7 +74,8 @@ export function withUpgradeFindings(
   const conclusions = all.filter(({ code, silencedCodes }) => !silencedCodes.includes(code));
 
   function toFinding({ severity, code, object, cause, facts, fix = "" }: Conclusion): FileFinding {
-    const message = [cause, ...facts].join("\n");
+    const hint = `if you accept this, the annotation ${IGNORE_WARNINGS}=${code} on the ${object.kind} silences it`;
+    const message = [cause, ...facts, ...(severity === "note" ? [] : [hint])].join("\n");
     const finding = createFinding(code, object, message, definitions.get(keyOfObject(object)) ?? { file: path });
     // The report prints objects together if all that it says about them is the same.
     return { ...finding, severity, fix, hasFix: fix !== "", causeId: digestOf(message) };

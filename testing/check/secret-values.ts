@@ -4,7 +4,7 @@ import type { SecretChange } from "./record.js";
 
 type SecretValues = ReadonlyMap<string, string>;
 
-export interface SecretHistory {
+interface SecretHistory {
   /** From `helm template`. */
   readonly rendered: SecretValues;
   /** From the installation of the same chart. */
@@ -23,6 +23,8 @@ export function decodeSecret(secret: object): SecretValues {
 }
 
 const CERTIFICATE_START = "-----BEGIN CERTIFICATE";
+/** The certificate of such a key may be in another object. */
+const TLS_KEYS = new Set(["tls.key", "ca.key"]);
 const PRIVATE_KEY = /^\s*-----BEGIN [A-Z ]*PRIVATE KEY/;
 /** What a configuration file can embed: a PEM block, the same in base64, a hash of crypt(3), and the time of the rendering. */
 const RENEWABLE_PARTS = [
@@ -39,7 +41,7 @@ export function classifySecretValue(key: string, { rendered, before, after }: Se
   if (rendered.get(key) === before.get(key)) return "derived";
   const [old = "", text = ""] = [before.get(key), after.get(key)];
   // A key without a certificate signs or encrypts something that outlasts the upgrade.
-  const hasCertificate = after.values().some((value) => value.includes(CERTIFICATE_START));
+  const hasCertificate = TLS_KEYS.has(key) || after.values().some((value) => value.includes(CERTIFICATE_START));
   if (PRIVATE_KEY.test(text) && !hasCertificate) return "generated";
   if (isCertificateOrHash({ text, source: { kind: "Secret", name: "", key } })) return "renewed";
   const [stableRendered, stableOld, stableText] = [rendered.get(key) ?? "", old, text].map(withoutRenewableParts);

@@ -152,6 +152,10 @@ describe("changed variables", () => {
     expect(afterUpgrade({ staleVariables: [{ ...stale, workloadAnnotations, sourceAnnotations }] })).toBe(expected);
   });
 
+  it("are no finding while the rollout that would apply them is stuck", () => {
+    expect(afterUpgrade({ staleVariables: [stale] }, [seen("error", "NotReady")])).toBe("error NotReady");
+  });
+
   it("leave a changed password to StaleSecret, even with Reloader", () => {
     const observed = [seen("warning", "StaleSecret", { subject: secret })];
     for (const workloadAnnotations of [{}, AUTO]) {

@@ -23,6 +23,11 @@ describe("a changed value of a Secret", () => {
     expect(classifySecretValue("value", { rendered, before, after })).toBe(expected);
   });
 
+  it("is renewed if it is a TLS key whose certificate is elsewhere", () => {
+    const [rendered, before, after] = [0, 1, 2].map((n) => new Map([["tls.key", pem("EC PRIVATE KEY", n)]]));
+    expect(classifySecretValue("tls.key", { rendered, before, after })).toBe("renewed");
+  });
+
   it("is read from data and from stringData, which wins", () => {
     const values = decodeSecret({ data: { a: btoa("one"), b: btoa("two") }, stringData: { b: "three" } });
     expect(Object.fromEntries(values)).toEqual({ a: "one", b: "three" });
