@@ -74,9 +74,9 @@ export function speaksOfConversion({ name, image = "", command = [], args = [] }
   return [name, image, ...command, ...args].some((word) => CONVERSION.test(word));
 }
 
-type Database = Omit<StockedDatabase, "disks">;
+type FoundDatabase = Omit<StockedDatabase, "disks">;
 
-function findDatabase(spec: PodSpec, container: Container, find: ConfigLookup): Database | undefined {
+function findDatabase(spec: PodSpec, container: Container, find: ConfigLookup): FoundDatabase | undefined {
   const { name, image = "", volumeMounts = [] } = container;
   const reference = parseReference(image);
   // A string is the error message for an invalid reference.
@@ -107,7 +107,7 @@ function findDatabase(spec: PodSpec, container: Container, find: ConfigLookup): 
 }
 
 /** A sidecar with the server's image and mount, such as one for backups, is no second database. */
-export function findDatabases(spec: PodSpec, find: ConfigLookup): Database[] {
+export function findDatabases(spec: PodSpec, find: ConfigLookup): FoundDatabase[] {
   const databases = spec.containers.flatMap((container) => findDatabase(spec, container, find) ?? []);
   const groups = Map.groupBy(databases, ({ volume, folder }) => volume + folder);
   return [...groups.values()].map(([first]) => first);

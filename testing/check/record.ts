@@ -57,7 +57,7 @@ export interface WatchedWorkload {
   readonly rollout?: Rollout | undefined;
 }
 
-interface ServiceTarget {
+interface PodSelection {
   readonly selector: Readonly<Record<string, string>>;
   readonly targetPorts: readonly string[];
 }
@@ -71,8 +71,8 @@ export interface WatchedService {
   readonly wasEmptied: boolean;
   readonly isEmpty: boolean;
   readonly isReplaced: boolean;
-  readonly before: ServiceTarget;
-  readonly after: ServiceTarget;
+  readonly before: PodSelection;
+  readonly after: PodSelection;
   readonly silencedCodes: readonly string[];
 }
 

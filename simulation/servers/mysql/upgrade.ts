@@ -18,10 +18,10 @@ const describeUnsimulated = (release: string, { product, version }: SqlDialect):
 export const UNKNOWN_OUTCOME = Symbol("unknown outcome");
 
 /** The server's error, or undefined if it opens the data. */
-type Outcome = string | typeof UNKNOWN_OUTCOME | undefined;
+type ReleaseOutcome = string | typeof UNKNOWN_OUTCOME | undefined;
 
 /** From 8.0 on, MySQL downgrades only within a long-term series, and not to a release before 8.0.34. */
-function checkDowngrade(old: string, dialect: SqlDialect): Outcome {
+function checkDowngrade(old: string, dialect: SqlDialect): ReleaseOutcome {
   const { version } = dialect;
   const isSameSeries = seriesOf(old) === seriesOf(version);
   if (!isAtLeast(old, "8")) return isSameSeries ? undefined : UNKNOWN_OUTCOME;
@@ -33,7 +33,7 @@ function checkDowngrade(old: string, dialect: SqlDialect): Outcome {
   return `Invalid MySQL server downgrade: Cannot downgrade from ${idOf(old)} to ${idOf(version)}. Downgrade is only permitted between patch releases.`;
 }
 
-function checkOtherProduct(release: string, old: string, dialect: SqlDialect): Outcome {
+function checkOtherProduct(release: string, old: string, dialect: SqlDialect): ReleaseOutcome {
   if (release.startsWith("MySQL") && isAtLeast(old, "8"))
     return `InnoDB: Unsupported redo log format. The redo log was created with ${release}.`;
   if (dialect.product === "MySQL" && isAtLeast(dialect.version, "8"))
@@ -48,7 +48,7 @@ const isFromLaterTag = (release: string, { floatingTag, version }: SqlDialect): 
 export function compareReleases(
   { release, isVersionUnknown }: Pick<SqlSeed, "release" | "isVersionUnknown">,
   dialect: SqlDialect,
-): Outcome {
+): ReleaseOutcome {
   const { product, version } = dialect;
   const [oldProduct, old] = release.split(" ");
   if (oldProduct !== product) return checkOtherProduct(release, old, dialect);
