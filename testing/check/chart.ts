@@ -116,7 +116,7 @@ async function renderInCluster({ scratch, options }: ChartRendering, args: reado
 
 async function runTemplate(
   source: string,
-  { folder, release, flags, apiVersions }: RenderedChart,
+  { folder, release, flags, apiVersions = [] }: RenderedChart,
   bundled: readonly string[],
   rendering: ChartRendering,
 ): Promise<DefinedObject[]> {

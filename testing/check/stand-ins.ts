@@ -117,7 +117,7 @@ export class StandIns {
     const installed = revision.objects.filter(
       ({ file }) => !(isUpgrade && revision.chart && /(^|\/)crds\//.test(file)),
     );
-    const examples = revision.chart?.apiVersions.map((entry) => exampleOf(entry, "")) ?? [];
+    const examples = revision.chart?.apiVersions?.map((entry) => exampleOf(entry, "")) ?? [];
     await this.supplyCrds(cluster, [...installed, ...examples]);
     const namespace = { kind: "Namespace", name: revision.namespace, file: "" };
     const early = this.needs.filter(({ kind }) => !MAY_BE_CREATED.test(kind));

@@ -54,7 +54,7 @@ export interface RenderedChart {
   readonly release: string;
   readonly flags: readonly string[];
   /** The APIs of other projects that its cluster must serve. */
-  readonly apiVersions: readonly string[];
+  readonly apiVersions?: readonly string[];
 }
 
 /** One version of a unit. */
