@@ -31,6 +31,7 @@ import { adminCertificateAuthenticator } from "../identity/admin.js";
 import { createLegacyTokenTracker } from "../identity/service-accounts.js";
 import { issueClientCertificate } from "../identity/users.js";
 import { isHeapLow } from "../options/heap-limits.js";
+import { launcherSettings } from "../options/launcher-settings.js";
 import type { ClusterTime, ControlPlane, InProcessApi, PlaneBasis, PlaneWith } from "../plane/types.js";
 import { randomUuid, seededRandom } from "../randomness/random.js";
 import { isSkipping } from "../time/skipping/clock.js";
@@ -119,11 +120,12 @@ function createClusterApiServer(
   const { options, log, serviceRanges, isComponentEnabled } = config;
   const { random, time, usage, heartbeats, updateRecords, getPlane } = parts;
   const { clock } = time;
+  const hasLocalWarnings = config.environment === "local" && !launcherSettings(config.options).isUnattended;
   return createApiServer({
     store: storage.store,
     lazyObjects: lazyObjects(heartbeats, identityLease, start),
     onUpdate: updateRecords.writeLoops.observe,
-    warningsAfterWrite: config.environment === "local" ? createLocalWarnings(getPlane) : undefined,
+    warningsAfterWrite: hasLocalWarnings ? createLocalWarnings(getPlane) : undefined,
     onUpdateResult: updateRecords.refusedUpdates.observe,
     onAuthorization: parts.onAuthorization,
     clock,

@@ -59,7 +59,7 @@ export function httpServerOptions(
     extraMetrics: () =>
       plane.components.controllerContext.queueMetrics.text() + (plane.listeners.dns?.metrics.text() ?? ""),
     control: plane.listeners.controlRoutes(),
-    hasLeanOpenApi: launcherSettings(options).hasLeanOpenApi,
+    hasLeanOpenApi: launcherSettings(options).isUnattended,
     maxManifestBytes: maxManifestBytes(options),
     isStopping: () => plane.lifecycle.isStopping,
     onInternalError: (error, request) =>

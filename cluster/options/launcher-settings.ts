@@ -36,8 +36,8 @@ interface LauncherSettings {
   readonly sharedDisk?: DiskLimit;
   /** Selects the pods that run no simulated program, as if they had the container mode `opaque`. */
   readonly isOpaque?: (pod: Pod) => boolean;
-  /** Whether OpenAPI v3 has only what installing needs. That breaks `kubectl explain`. */
-  readonly hasLeanOpenApi?: boolean;
+  /** Set if no person uses the cluster. It then has no warnings for tutorials, and no OpenAPI for `kubectl explain`. */
+  readonly isUnattended?: boolean;
   /** How long a new container stays unready, unless the user has chosen a pace. */
   readonly defaultUnreadyMs?: number;
   readonly nodePorts?: PortRange;

@@ -52,7 +52,7 @@ function startRehearsalCluster(
     shortestStopMs: SHORTEST_STOP_MS,
     requests: false,
     onNotice() {},
-    [LAUNCHER_SETTINGS]: { isOpaque: standIns.feeds, hasLeanOpenApi: true },
+    [LAUNCHER_SETTINGS]: { isOpaque: standIns.feeds, isUnattended: true },
   };
   return startCluster(options);
 }

@@ -14,7 +14,7 @@ const variables = (...names: string[]) => names.map((name) => ({ name, value: "1
 it.runIf(hasTool("kubectl"))("lets kubectl merge lists by their keys, and refuse unknown fields", async () => {
   const folder = mkdtempSync(path.join(tmpdir(), "lean-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  await using cluster = await startCluster({ nodes: 0, ...{ [LAUNCHER_SETTINGS]: { hasLeanOpenApi: true } } });
+  await using cluster = await startCluster({ nodes: 0, ...{ [LAUNCHER_SETTINGS]: { isUnattended: true } } });
   const kubectl = (...args: string[]) =>
     promisify(execFile)("kubectl", ["--kubeconfig", cluster.kubeconfigFile, "--cache-dir", folder, ...args]);
   function apply(container: object) {
