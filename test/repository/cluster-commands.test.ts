@@ -46,7 +46,8 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "cluster/copies/kept/index.ts": '"mockube"',
   },
   "It acts on files, or on the temporary cluster of a path's check": {
-    "testing/check/chart.ts": '"helm", "helm", helm dependency',
+    "testing/check/chart.ts": '"helm", "helm", "helm", "helm", helm dependency',
+    "testing/check/dependencies.ts": '"helm"',
     "testing/check/install.ts": '"helm", "kubectl"',
     "testing/check/kustomization.ts": '"kubectl", mockube check',
     "testing/check/rehearsal.ts": "helm test",
