@@ -112,7 +112,9 @@ export class Allowances {
   findAmbiguity = (unit: RenderedUnit): string | undefined => this.ambiguities.get(unit);
 
   listUnused = (): string[] =>
-    this.unused.map((each) => `${formatAllowance(each)} matches nothing that the upgrade removes`);
+    this.unused.map(
+      (each) => `${formatAllowance(each)} matches no claim, volume, CRD, Namespace or folder that the upgrade removes`,
+    );
 
   listFor(unit: RenderedUnit): { what: string; by: string }[] {
     const ofFolder = this.allowed.get(unit);

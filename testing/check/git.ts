@@ -40,9 +40,9 @@ export class Repository {
   findCommit = (revision: string): Promise<string | undefined> =>
     this.ask("rev-parse", "--verify", "--quiet", "--end-of-options", `${revision}^{commit}`);
 
-  /** `REF...` is the commit at which HEAD has left REF. */
+  /** `REF...` or `REF...HEAD` is the commit at which HEAD has left REF. */
   async requireCommit(name: string): Promise<string> {
-    const revision = name.replace(/\.\.\.$/, "");
+    const revision = name.replace(/\.\.\.(HEAD)?$/, "");
     const found = await this.run(["rev-parse", "--verify", "--end-of-options", `${revision}^{commit}`]);
     if (!found.isSuccess)
       throw new NoVerdictError(
@@ -62,13 +62,15 @@ export class Repository {
     return isSuccess;
   }
 
-  /** Lists the values of a trailer in the commits that HEAD has and `commit` lacks. */
+  /**
+   * Lists the values of a trailer in the commits that HEAD has and `commit` lacks. Git looks only in the last paragraph,
+   * but a squash merge indents the messages of its commits, or adds paragraphs to them.
+   */
   async readTrailers(commit: string, key: string): Promise<string[]> {
     // Unlike `git log`, this runs no program to verify signatures.
-    const format = `--format=%(trailers:key=${key},valueonly,unfold)`;
-    const text = (await this.ask("rev-list", "--no-commit-header", format, "HEAD", `^${commit}`, "--")) ?? "";
-    const lines = text.split("\n").map((line) => line.trim());
-    return lines.filter(Boolean);
+    const text = (await this.ask("rev-list", "--no-commit-header", "--format=%B", "HEAD", `^${commit}`, "--")) ?? "";
+    const trailer = new RegExp(`^[ \\t]*${RegExp.escape(key)}[ \\t]*:(.*)`, "gim");
+    return [...text.matchAll(trailer)].map(([, value]) => value.trim()).filter(Boolean);
   }
 
   /** `names` are for errors. */

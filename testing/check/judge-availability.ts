@@ -16,13 +16,16 @@ function countPromised({ rollout, replicasBefore, readyBefore }: WatchedWorkload
 }
 
 /** Says why these pods of a Service were bound to go all at once, if they were. */
-function excuse({ workload, pods, watched }: Backend): string | undefined {
+function excuse({ workload, pods, watched }: Backend, { isEmpty, isReplaced }: WatchedService): string | undefined {
   const name = formatObject(workload);
-  if (pods === 1) return `it selected a single pod of ${name}`;
   if (!watched) return `${name} has no rolling update`;
   if (!watched.rollout) return `${name} is removed or replaced`;
   if (watched.rollout.replicas === 0)
     return workload.kind === "DaemonSet" ? `${name} leaves its nodes` : `${name} is scaled to zero`;
+  // The other reasons explain only an outage that ends.
+  if (isEmpty) return undefined;
+  if (isReplaced) return "it is replaced";
+  if (pods === 1) return `it selected a single pod of ${name}`;
   const unselected = Math.max(0, watched.readyBefore - pods);
   if (countPromised(watched) > unselected) return undefined;
   if (watched.rollout.replicas === 1) return `${name} has a single replica`;
@@ -36,30 +39,28 @@ const formatSelector = (selector: Readonly<Record<string, string>>): string =>
 
 function describeChange({ before, after, isEmpty }: WatchedService): Pick<Conclusion, "facts" | "fix"> {
   const facts = isEmpty ? ["it still has none after the upgrade"] : [];
-  if (!isDeepStrictEqual(before.selector, after.selector))
-    return {
-      facts: [
-        ...facts,
-        `its selector changes from ${formatSelector(before.selector)} to ${formatSelector(after.selector)}`,
-      ],
-      fix: "select only labels that both the old and the new pods have. A later upgrade can add others",
-    };
+  if (!isDeepStrictEqual(before.selector, after.selector)) {
+    facts.push(`its selector changes from ${formatSelector(before.selector)} to ${formatSelector(after.selector)}`);
+    const later = isEmpty ? "" : ". A later upgrade can add others";
+    return { facts, fix: `select only labels that both the old and the new pods have${later}` };
+  }
   if (!isDeepStrictEqual(before.targetPorts, after.targetPorts))
     facts.push(`its target ports change from ${formatList(before.targetPorts)} to ${formatList(after.targetPorts)}`);
   return { facts };
 }
 
 function judgeService(service: WatchedService, backends: readonly Backend[]): Conclusion {
-  const { object, silencedCodes, isReplaced } = service;
+  const { object, silencedCodes, isEmpty } = service;
   const outage = { code: "ServiceOutage", object, silencedCodes } as const;
   const cause = "the Service loses all of its ready endpoints during the upgrade";
-  const rolling = isReplaced ? undefined : backends.find((backend) => !excuse(backend));
+  const rolling = backends.find((backend) => !excuse(backend, service));
   if (!rolling) {
-    const reasons = isReplaced ? ["it is replaced"] : backends.map(excuse);
-    return { ...outage, severity: "note", cause: `${cause}, because ${reasons.join(", and ")}`, facts: [] };
+    const reasons = new Set(backends.map((backend) => excuse(backend, service)));
+    return { ...outage, severity: "note", cause: `${cause}, because ${[...reasons].join(", and ")}`, facts: [] };
   }
   const { facts, fix } = describeChange(service);
-  const before = `before: it had ${pluralize(rolling.pods, "ready pod")} of ${formatObject(rolling.workload)}, whose strategy keeps pods in service`;
+  const promise = isEmpty ? "which still has pods" : "whose strategy keeps pods in service";
+  const before = `before: it had ${pluralize(rolling.pods, "ready pod")} of ${formatObject(rolling.workload)}, ${promise}`;
   return { ...outage, severity: "error", cause, facts: [before, ...facts], fix };
 }
 

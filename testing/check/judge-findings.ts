@@ -135,6 +135,16 @@ function listOldErrors({ old, rehearsal: { baseline } }: RehearsedRevisions): Se
   return new Set(errors.map(({ key }) => key));
 }
 
+/** Once a step has broken a workload, the ways in which the rehearsal's later steps find it broken are only effects. */
+function withoutLaterFailures(sightings: readonly Sighting[], oldErrors: ReadonlySet<string>): Sighting[] {
+  const brokenAt = new Map<string, Step>();
+  return sightings.filter((sighting) => {
+    const { finding, key, step } = sighting;
+    if (finding.code !== "NotReady" || !isError(sighting) || oldErrors.has(key)) return true;
+    return brokenAt.getOrInsert(keyOfObject(finding.object), step) === step;
+  });
+}
+
 export const withFact = (finding: FileFinding, fact: string): FileFinding => ({
   ...finding,
   message: `${finding.message}\n${fact}`,
@@ -174,7 +184,7 @@ export function judgeFindings(
   { against, kinds }: { readonly against?: string | undefined; readonly kinds: readonly Kind[] },
 ): ObservedFinding[] {
   const oldErrors = listOldErrors(unit);
-  return listSightings(unit).map((sighting) => {
+  return withoutLaterFailures(listSightings(unit), oldErrors).map((sighting) => {
     const { step, key } = sighting;
     let { finding } = sighting;
     const isLate = step !== unit.rehearsal.steps[0].step;

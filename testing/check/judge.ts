@@ -92,12 +92,17 @@ function listClusterNeeds(unit: RehearsedRevisions): ClusterNeed[] {
   ];
 }
 
+const wasRefused = ({ baseline, steps }: Rehearsal): boolean =>
+  baseline !== undefined && steps.slice(0, 1).some(({ refusals }) => refusals.length > 0);
+
 function listUnchecked(
   { current, rehearsal }: RehearsedRevisions,
   findings: readonly FileFinding[],
   { valuesFiles, helmFlags }: Policy,
 ): UncheckedPart[] {
   const parts: UncheckedPart[] = [];
+  if (wasRefused(rehearsal))
+    parts.push({ what: "what else the upgrade does, such as to your data, because it was refused" });
   for (const [type, items] of Map.groupBy(rehearsal.withoutSchema, typeOf))
     parts.push({ what: `${items.length} of kind ${type}`, file: items[0].file });
   for (const { object, message, file } of findings.filter(({ code }) => code === "HelmTestNotRun"))
@@ -220,8 +225,8 @@ function report(
 
 /** Whether an upgrade was not rehearsed to its end, so that its removals are unknown. */
 function isIncomplete({ unit: { findings, rehearsal }, reason }: Assessment): boolean {
-  const wasRefused = rehearsal?.baseline !== undefined && !rehearsal.inventories;
-  return reason !== undefined || findings.length > 0 || wasRefused;
+  const lacksLedger = rehearsal?.baseline !== undefined && !rehearsal.inventories;
+  return reason !== undefined || findings.length > 0 || lacksLedger;
 }
 
 /** Returns a report for each unit. */

@@ -1,6 +1,8 @@
 /** Accounts for each object that the old revision has installed. Pure. */
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
+import { helmHooksOf } from "../../diagnosis/objects/workloads.js";
 import type { Inventory, ObjectFate, StockedObject, UpgradeChange } from "./record.js";
+import type { DefinedObject } from "./types.js";
 
 export interface LedgerEntry extends StockedObject {
   readonly fate: ObjectFate;
@@ -38,13 +40,20 @@ function describeChange({ object, fate, workload }: LedgerEntry, after: Inventor
   return { ...object, fate, ...(isRestarted && { isRestarted }), ...(images.length > 0 && { images }) };
 }
 
-/** A volume that the path has not defined has a name from the rehearsal, and its claim stands for it. */
+function isWorthListing({ fate, claim, volume }: LedgerEntry, definition: DefinedObject | undefined): boolean {
+  // A volume that the path has not defined has a name from the rehearsal, and its claim stands for it.
+  if (volume) return fate !== "kept" && definition !== undefined;
+  // Helm replaces its hooks in every upgrade.
+  const isHook = !claim && definition !== undefined && helmHooksOf(definition.object).length > 0;
+  return fate !== "kept" && !(isHook && fate === "replaced");
+}
+
 export function listChanges(
   before: Inventory,
   after: Inventory,
-  defined: ReadonlyMap<string, unknown>,
+  defined: ReadonlyMap<string, DefinedObject>,
 ): UpgradeChange[] {
   return compileLedger(before, after)
-    .filter(({ fate, volume, object }) => fate !== "kept" && (!volume || defined.has(keyOfObject(object))))
+    .filter((entry) => isWorthListing(entry, defined.get(keyOfObject(entry.object))))
     .map((entry) => describeChange(entry, after));
 }

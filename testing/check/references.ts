@@ -8,7 +8,7 @@ import { isRecord } from "../../api/machinery/exact.js";
 import { resultOrError } from "../../api/machinery/unless-throws.js";
 import { ShimConfigError } from "../../controllers/cert-manager/annotations.js";
 import { chooseIssuer } from "../../controllers/cert-manager/shim-plan.js";
-import { subjectOf } from "../../diagnosis/objects/workloads.js";
+import { type CheckSubject, podSpecOf, subjectOf } from "../../diagnosis/objects/workloads.js";
 import { podReferences, referencesOf, usedKeys } from "../../diagnosis/references/table.js";
 import { decodeLoosely } from "../../server/codec/decode.js";
 import type { DefinedObject, NamedNeed } from "./types.js";
@@ -34,10 +34,12 @@ function refer(kind: unknown, name: unknown): PathReference[] {
   return typeof kind === "string" && typeof name === "string" && name !== "" ? [{ kind, name }] : [];
 }
 
-function listClaimSpecs(object: ApiObject): PersistentVolumeClaimSpec[] {
+function listClaimSpecs(subject: CheckSubject): PersistentVolumeClaimSpec[] {
+  const object: ApiObject = subject.object;
   if (object.kind === "PersistentVolumeClaim") return [(object as PersistentVolumeClaim).spec];
   const templates = isKind(object, "StatefulSet") ? object.spec.volumeClaimTemplates : undefined;
-  return templates?.map(({ spec }) => spec) ?? [];
+  const ephemeral = podSpecOf(subject).volumes?.flatMap(({ ephemeral }) => ephemeral?.volumeClaimTemplate ?? []);
+  return [...(templates ?? []), ...(ephemeral ?? [])].map(({ spec }) => spec);
 }
 
 /** cert-manager reads the issuer of an Ingress or a Gateway from its annotations. */
@@ -61,7 +63,7 @@ export function listBuiltInReferences(item: DefinedObject): PathReference[] {
   const references: PathReference[] = [];
   for (const { kind, name, isOptional } of podReferences(subject))
     references.push({ kind, name, keys: usedKeys(subject, { kind, name }), isOptional });
-  for (const { storageClassName, volumeName } of listClaimSpecs(object))
+  for (const { storageClassName, volumeName } of listClaimSpecs(subject))
     references.push(...refer("StorageClass", storageClassName), ...refer("PersistentVolume", volumeName));
   if (!isKind(object, "Ingress")) return references;
 

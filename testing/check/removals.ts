@@ -70,7 +70,7 @@ function isErased({ disk }: StockedClaim, { disksBefore, disksAfter }: LedgerCon
 
 function findHarm(entry: LedgerEntry, claim: StockedClaim, ledger: LedgerContext): Removal["harm"] | undefined {
   const { after, current, disksAfter } = ledger;
-  if (isScratch(claim) || wasScaledDown(claim, after)) return undefined;
+  if (isScratch(claim)) return undefined;
   const key = keyOfObject(entry.object);
   const survivor = isGone(entry) ? undefined : after.objects.get(key);
   const holders = [...(survivor ? [survivor] : []), ...(disksAfter.get(claim.disk) ?? [])];
@@ -78,7 +78,7 @@ function findHarm(entry: LedgerEntry, claim: StockedClaim, ledger: LedgerContext
   if (!survivor) return isErased(claim, ledger) ? "erased" : "released";
 
   const users = lastingUsersOf(claim);
-  if (users.length === 0) return undefined;
+  if (users.length === 0 || wasScaledDown(claim, after)) return undefined;
   const hasWorkload =
     users.some((user) => after.objects.has(keyOfObject(user))) ||
     after.successors.get(key)?.some(({ isCertain }) => isCertain);

@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import { createReadStream, existsSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { getRelease } from "../../api/kinds/releases/index.js";
+import { formatList } from "../../diagnosis/findings/finding.js";
 import { placeOf, type RemovalAllowance } from "./allowances.js";
 import { renderChart } from "./chart.js";
 import { invalidManifest } from "./findings.js";
@@ -225,6 +226,14 @@ async function listCandidatesOutside(
   return candidates;
 }
 
+/** A unit that has changed both its place and its names cannot be told from a new one. */
+function describeNewUnit({ options }: PathRun, missing: readonly RenameCandidate[]): string {
+  const fact = `it is new since ${options.against}, so no upgrade was checked`;
+  if (missing.length === 0) return fact;
+  const paths = formatList(missing.map((each) => shown(each.path)));
+  return `${fact}. The repository no longer has ${paths}. To check that removal, name a folder that contained it`;
+}
+
 /** Finds the old revision of each unit, and adds the units that only the old revision has below `root`. */
 async function addOldRevisions(
   run: PathRun,
@@ -247,7 +256,9 @@ async function addOldRevisions(
   for (const [from, to] of renames) formerUnits.set(to.unit, from.unit);
   const unpaired = newcomers.filter(({ unit }) => !formerUnits.has(unit));
   const outside = await listCandidatesOutside(run, tree, old, root, unpaired);
-  for (const [from, to] of pairRenames(outside, unpaired)) formerUnits.set(to.unit, from.unit);
+  const arrivals = pairRenames(outside, unpaired);
+  for (const [from, to] of arrivals) formerUnits.set(to.unit, from.unit);
+  const missing = outside.filter((each) => !arrivals.has(each) && (each.chartName !== undefined || each.revision));
 
   const hasDeletedOnly = units.length === 0 && vanished.length > 0;
   if (!old.isComplete && formerUnits.size === 0 && !hasDeletedOnly)
@@ -259,7 +270,7 @@ async function addOldRevisions(
   for (const unit of units) {
     const former = formerUnits.get(unit);
     if (!former || !unit.current) {
-      paired.push(unit);
+      paired.push(former ? unit : { ...unit, remark: describeNewUnit(run, missing) });
       continue;
     }
     const formerPath = former.path === unit.absolutePath ? undefined : shown(former.path);
@@ -306,9 +317,13 @@ async function renderInput(run: PathRun): Promise<RenderedPath> {
   return { units: [await withOld(unit, () => renderOldInput(run, against))], trailers: [] };
 }
 
+const joinRemarks = (...remarks: (string | undefined)[]): string | undefined =>
+  remarks.filter(Boolean).join(". ") || undefined;
+
 async function renderUnits(run: PathRun, given: string): Promise<RenderedPath> {
   if (given === STANDARD_INPUT) return renderInput(run);
-  if (!existsSync(given)) throw new NoVerdictError("there is no such file or folder");
+  const ifDeleted = run.options.against ? "\nIf this change deletes it, name the folder that contained it" : "";
+  if (!existsSync(given)) throw new NoVerdictError(`there is no such file or folder${ifDeleted}`);
   const root = realpathSync(given);
   const sources = await openSources(run, root);
   const { tree, old, repository } = sources;
@@ -322,7 +337,7 @@ async function renderUnits(run: PathRun, given: string): Promise<RenderedPath> {
   if (units.length === 0)
     throw new NoVerdictError("there is nothing to check. Name a chart, a kustomization or manifests");
   return {
-    units: units.map((unit) => ({ ...unit, repository, remark: old?.remark })),
+    units: units.map((unit) => ({ ...unit, repository, remark: joinRemarks(unit.remark, old?.remark) })),
     trailers: selectTrailers(sources, root),
   };
 }

@@ -71,6 +71,11 @@ describe("the availability during an upgrade", () => {
     ["has a workload that is scaled to zero", emptied(), watched({ replicas: 0 }, { fewestReady: 0 }), STATED],
     ["has a workload that keeps one replica", emptied(), watched({ replicas: 1 }, { fewestReady: 0 }), STATED],
     ["has a workload that is renamed", emptied(), watched({}, { rollout: undefined, fewestReady: 0 }), STATED],
+    ["stays empty beside its single pod", emptied({ backends: [selecting(1)], isEmpty: true }), watched(), OUTAGE],
+    ["stays empty after its pods are recreated", emptied({ isEmpty: true }), watched({ maxUnavailable: 4 }), OUTAGE],
+    ["is replaced by one that stays empty", emptied({ isReplaced: true, isEmpty: true }), watched(), OUTAGE],
+    ["stays empty without replicas", emptied({ isEmpty: true }), watched({ replicas: 0 }, { fewestReady: 0 }), STATED],
+    ["outlives its workload", emptied({ isEmpty: true }), watched({}, { rollout: undefined, fewestReady: 0 }), STATED],
     ["loses its pods with the workload", emptied(), watched({}, { fewestReady: 0 }), OUTAGE],
   ])("judges a Service that %s", (_, service, workload, expected) => {
     expect(afterUpgrade({ availability: { services: [service], workloads: [workload] } })).toBe(expected);

@@ -40,6 +40,19 @@ describe("the judge", () => {
     expect(summarize(judge(upgraded([step("upgrade", observations)]), POLICY))).toBe(expected);
   });
 
+  it.each<[string, ObservedFinding[], string]>([
+    ["the upgrade has broken it", [], "failed, error NotReady"],
+    ["its first failure was inherited", [crash], "failed, warning NotReady, error NotReady"],
+  ])("judges a workload that fails differently at a later step, if %s", (_, old, expected) => {
+    const steps = [step("upgrade", [crash]), step("self-upgrade", [{ ...crash, key: "stuck" }])];
+    expect(summarize(judge(upgraded(steps, outcome(old)), POLICY))).toBe(expected);
+  });
+
+  it("lists the rest of a refused upgrade as not checked", () => {
+    const { notChecked } = judge(upgraded([step("upgrade", [], { refusals: [helmError] })]), POLICY);
+    expect(notChecked).toEqual([{ what: expect.stringContaining("because it was refused") }]);
+  });
+
   it.each<[string, ObservedFinding, ObservedFinding, string]>([
     ["the same error", crash, crash, "passed, warning NotReady"],
     ["another error in the same words", { ...crash, key: "other" }, crash, "failed, error NotReady"],

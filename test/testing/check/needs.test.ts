@@ -21,12 +21,15 @@ const ingress = (annotations: object, spec: object = TLS) =>
   annotated("networking.k8s.io/v1", "Ingress", annotations, spec);
 const gateway = annotated("gateway.networking.k8s.io/v1", "Gateway", PUBLIC, { listeners: [] });
 const certificate = manifest("cert-manager.io/v1", "Certificate", "web", { spec: { issuerRef: { name: "own" } } });
+const scratch = { name: "scratch", ephemeral: { volumeClaimTemplate: { spec: { storageClassName: "fast" } } } };
+const withEphemeralVolume = manifest("v1", "Pod", "once", { spec: { volumes: [scratch] } });
 
 describe("the needs of a revision", () => {
   it.each([
     ["a Secret that a pod reads", [reader("db")], ["Secret/default/db"]],
     ["no Secret that it defines", [reader("db"), secret("db")], []],
     ["the class of a claim", [claim({ storageClassName: "fast" })], ["StorageClass//fast"]],
+    ["the class of an ephemeral volume", [withEphemeralVolume], ["StorageClass//fast"]],
     ["the issuer of a Certificate", [certificate], ["Issuer/default/own"]],
     ["the ClusterIssuer of an Ingress", [ingress(PUBLIC)], ["ClusterIssuer//public"]],
     ["the Issuer of an Ingress", [ingress({ "cert-manager.io/issuer": "own" })], ["Issuer/default/own"]],
@@ -54,6 +57,7 @@ describe("the needs of a revision", () => {
     manifest("batch/v1", "CronJob", "backup", { spec: { jobTemplate: { spec: { template } } } }),
     manifest("v1", "Pod", "once", template),
     claim({ storageClassName: "fast" }),
+    withEphemeralVolume,
     ingress(PUBLIC, { ...TLS, rules: [{ http: { paths } }] }),
     certificate,
     gateway,

@@ -123,7 +123,7 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the removals of an upgrad
       "commit",
       "--all",
       "--message",
-      `Drop uploads\n\n${blockOfGuide("text trailer")}\nAllow-Removal: elsewhere:pvc/a`,
+      `Drop uploads\n\n${blockOfGuide("text trailer")}\nAllow-Removal: elsewhere:pvc/a\n\nSquashed: yes`,
     );
     expect(await project.check("chart --against origin/main --fail-on-warnings")).toMatchObject({
       code: 0,

@@ -104,7 +104,7 @@ describe("the ledger", () => {
     ],
     ["a workload gives up a protected claim", APP, [web, claim({ users: [], isProtected: true })], STRANDED],
     ["a StatefulSet goes with its claims", [set(2), replica(0), replica(1)], [], ERASED],
-    ["a scale-down deletes a claim", [set(2), replica(0), replica(1)], [set(1), replica(0)], "passed"],
+    ["a scale-down deletes a claim", [set(2), replica(0), replica(1)], [set(1), replica(0)], ERASED],
     ["a claim's own workload silences the code", APP, [silencing(web)], "passed"],
     ["another workload silences the code", APP, [silencing(set(1))], ERASED],
     ["the namespace silences the code", APP, [silencing(stocked("Namespace", "default"))], "passed"],
@@ -137,6 +137,15 @@ describe("the ledger", () => {
     expect(judgeWith([change([before], [after])])[0].changes).toEqual([
       { ...web.object, fate: "changed", isRestarted },
     ]);
+  });
+
+  it.each([
+    ["a hook", { "helm.sh/hook": "pre-upgrade" }, 0],
+    ["another object", {}, 1],
+  ])("knows whether to list that %s is replaced", (_, annotations, count) => {
+    const account = stocked("ServiceAccount", "setup");
+    const old = revision({ apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "setup", annotations } });
+    expect(judgeWith([change([account], [{ ...account, uid: "new" }], { old })])[0].changes).toHaveLength(count);
   });
 
   it("reports an erasure once, although it is seen before and after it happens, and leaves a need behind", () => {

@@ -37,9 +37,16 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the old revision of a pat
     expect(await findOld(project, "deploy", "HEAD")).toBe(expected);
   });
 
+  it("is missing after a move with a new name, and the remark names what has vanished", async () => {
+    const project = createProject(blog).commitAndChange({ ...without(blog), ...chart(maps("a"), "deploy") });
+    expect((await render(project, "deploy", "HEAD")).remark).toMatch(/no upgrade was checked.* no longer has old\./);
+  });
+
   it("is not the chart that it was copied from", async () => {
     const project = createProject(chart(maps("a"))).commitAndChange(chart(maps("a"), "copy"));
     expect(await findOld(project, "copy", "HEAD")).toBe("new");
+    expect((await render(project, "copy", "HEAD")).remark).toBe("it is new since HEAD, so no upgrade was checked");
+    expect(await findOld(project, "chart", "HEAD...HEAD")).toBe("a");
   });
 
   it("is found in another checkout, but not in a folder that lacks it", async () => {
