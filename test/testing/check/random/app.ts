@@ -55,6 +55,7 @@ export interface Service {
 export interface Job {
   kind: "Job" | "CronJob";
   name: string;
+  program: string;
   script: string;
   claimName?: string;
 }
@@ -165,7 +166,7 @@ function addReader(random: SeededChoices, component: Component, shared: Volume):
 }
 
 export function addJob(random: SeededChoices, form: Form, component: Component, name: string): void {
-  const job: Job = { kind: random.pick(["Job", "Job", "CronJob"]), name, script: "echo done" };
+  const job: Job = { kind: random.pick(["Job", "Job", "CronJob"]), name, program: name, script: "echo done" };
   const use = random.pick(["own", "own", "shared", "none"]);
   if (use === "shared") job.claimName = component.claims[0]?.name;
   if (use === "own") {

@@ -3,7 +3,7 @@ import type { Cluster } from "../../../../cluster/index.js";
 import type { Json } from "../../../support/http.js";
 import { isReady, listAll, listPods, listWorkloads, programOf, replicasOf } from "./workloads.js";
 
-/** A claim that only Jobs use gets none, and neither does one that ends with its pod: both may go. */
+/** A claim that only a Job uses gets none, and neither does one that ends with its pod: both may go. */
 export interface Marker {
   readonly file: string;
   readonly claim: Json;

@@ -117,10 +117,10 @@ function workloadObjects(workload: Workload, common: Common): Json[] {
   return [{ apiVersion: "v1", kind: "Service", metadata: { name: serviceName }, spec }, statefulSet];
 }
 
-function jobObject({ kind, name, script, claimName }: Job, { prefix }: Common): Json {
+function jobObject({ kind, name, program, script, claimName }: Job, { prefix }: Common): Json {
   const volumeMounts = claimName && [{ name: "work", mountPath: "/work" }];
   const volumes = claimName && [{ name: "work", persistentVolumeClaim: { claimName: prefix + claimName } }];
-  const containers = [{ name: "task", image: "busybox:1.37", command: ["sh", "-c", script], volumeMounts }];
+  const containers = [{ name: program, image: "busybox:1.37", command: ["sh", "-c", script], volumeMounts }];
   const jobSpec = { backoffLimit: 0, template: { spec: { restartPolicy: "Never", containers, volumes } } };
   const spec = kind === "Job" ? jobSpec : { schedule: "30 3 29 2 *", jobTemplate: { spec: jobSpec } };
   return { apiVersion: "batch/v1", kind, metadata: { name }, spec };

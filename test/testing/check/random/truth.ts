@@ -7,7 +7,7 @@ import type { Json } from "../../../support/http.js";
 import { CLASSES, EXISTING_NAMESPACE, type Form } from "./app.js";
 import { Deployer } from "./deployer.js";
 import { watchEndpoints } from "./endpoints.js";
-import { findLostMarkers, plantMarkers } from "./markers.js";
+import { findLostMarkers, type Marker, plantMarkers } from "./markers.js";
 import { awaitRollouts, listAll, listPods, nameOf } from "./workloads.js";
 
 export interface Folders {
@@ -60,19 +60,50 @@ async function findLostObjects(cluster: Cluster, before: readonly Json[]): Promi
   return lost.map(({ kind, metadata }) => ({ type: "lost object", evidence: `${kind}/${metadata.name}` }));
 }
 
+/** Starts a lasting pod from each CronJob's template, so that its volumes can get markers as a workload's do. */
+async function holdCronJobs(cluster: Cluster): Promise<Json[]> {
+  const deployments = (await listAll(cluster, "cronjobs")).map(({ metadata: { name, namespace }, spec }) => {
+    const { containers, volumes } = spec.jobTemplate.spec.template.spec;
+    const container = { ...containers[0], command: ["sleep", "86400"] };
+    const labels = { cronjob: name };
+    const template = {
+      metadata: { labels },
+      spec: { containers: [container], volumes, terminationGracePeriodSeconds: 1 },
+    };
+    const metadata = { name, namespace };
+    return {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata,
+      spec: { selector: { matchLabels: labels }, template },
+    };
+  });
+  return deployments.length > 0 ? cluster.apply(deployments) : [];
+}
+
+async function install(cluster: Cluster, deployer: Deployer, folder: string): Promise<Marker[]> {
+  const error = await deployer.deploy(folder);
+  const held = await holdCronJobs(cluster);
+  const failure = error ?? (await awaitRollouts(cluster)).join(", ");
+  if (failure) throw new Error(`the old revision does not work: ${failure}`);
+  const markers = await plantMarkers(cluster);
+  await plantCustomObjects(cluster);
+  for (const deployment of held) await cluster.delete(deployment, { wait: false });
+  await awaitRollouts(cluster);
+  return markers;
+}
+
 /** Pods are replaced sooner or later, and only then miss what the upgrade has taken away. */
 async function restartPods(cluster: Cluster): Promise<string[]> {
   for (const pod of await listPods(cluster)) await cluster.delete(pod, { wait: false });
+  await holdCronJobs(cluster);
   return awaitRollouts(cluster);
 }
 
 export async function findHarm(origin: Cluster, form: Form, folders: Folders): Promise<Harm[]> {
   await using cluster = await origin.fork();
   const deployer = new Deployer(cluster, form, folders.scratch);
-  const failure = (await deployer.deploy(folders.old)) ?? (await awaitRollouts(cluster)).join(", ");
-  if (failure) throw new Error(`the old revision does not work: ${failure}`);
-  const markers = await plantMarkers(cluster);
-  await plantCustomObjects(cluster);
+  const markers = await install(cluster, deployer, folders.old);
   const lasting = await listLasting(cluster);
   const endWatch = await watchEndpoints(cluster);
 
