@@ -16,6 +16,7 @@ import {
   type MountComparison,
   showsSameFiles,
 } from "../containers/claim-mounts.js";
+import { toAbsolute } from "../containers/server-directory.js";
 import { latestBy, timeOf } from "../objects/fields.js";
 import { findRemoval, isSameInstallation } from "../objects/helm-records.js";
 import { findBoundClaim, findClaim, findNamedVolume } from "../objects/volumes.js";
@@ -141,11 +142,19 @@ function mayBeFreshStart({ volume, storage, old, workload }: JudgedView, { infor
   return deletion ? !wasDropped(volume) && deletion.by !== "client" : storage.files === "erased";
 }
 
+/** Whether the pod's main container now writes to an emptyDir where it had the claim. */
+function hasEmptyDirInstead({ pod, old }: JudgedView): boolean {
+  const main = pod?.spec.containers[0];
+  const mount = main?.volumeMounts?.find(({ mountPath }) => toAbsolute(mountPath) === old.path);
+  const volume = pod?.spec.volumes?.find(({ name }) => name === mount?.name);
+  return main?.name === old.container && volume?.emptyDir !== undefined;
+}
+
 /** Whether the successor has given the folder up to another container or workload, without getting a new volume. */
 function isHandedOver(found: JudgedView, scope: DataScope): boolean {
   const { context, informers } = scope;
   const { id, storage, old, workload, pod, replacement, users } = found;
-  if (replacement) return false;
+  if (replacement || hasEmptyDirInstead(found)) return false;
   // The history of that namespace has the mounts of a volume that was bound again there.
   if (!workload && !storage.claim && storage.object && findBoundClaim(informers, storage.object)) return true;
   // A sidecar may give up a volume that its pod goes on using.

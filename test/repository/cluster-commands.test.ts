@@ -100,6 +100,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "simulation/commands/editors/nano/index.ts": "kubectl exec",
     "simulation/commands/editors/vi/index.ts": "kubectl exec",
     "storage/sqlite/copy-check.ts": "mockube export",
+    "testing/check/judge-configuration.ts": "helm upgrade, kubectl apply",
     "testing/load/source.ts": "mockube load",
     "ui/server/routes.ts": "mockube ui, mockube ui",
   },

@@ -6,7 +6,11 @@ import { formatList, formatObject, keyOfObject } from "../../diagnosis/findings/
 import type { Conclusion } from "./findings.js";
 import type { Availability, WatchedService, WatchedWorkload } from "./record.js";
 
-type Backend = WatchedService["backends"][number] & { readonly watched: WatchedWorkload | undefined };
+type Backend = WatchedService["backends"][number] & {
+  readonly watched: WatchedWorkload | undefined;
+  /** The working workload that has taken its place in the namespace, if it was removed. */
+  readonly heir: NamedObject | undefined;
+};
 
 /** How many pods the strategy keeps ready. Those that were not ready before may be the ones that it leaves alone. */
 function countPromised({ rollout, replicasBefore, readyBefore }: WatchedWorkload): number {
@@ -16,10 +20,13 @@ function countPromised({ rollout, replicasBefore, readyBefore }: WatchedWorkload
 }
 
 /** Says why these pods of a Service were bound to go all at once, if they were. */
-function excuse({ workload, pods, watched }: Backend, { isEmpty, isReplaced }: WatchedService): string | undefined {
+function excuse(
+  { workload, pods, watched, heir }: Backend,
+  { isEmpty, isReplaced }: WatchedService,
+): string | undefined {
   const name = formatObject(workload);
   if (!watched) return `${name} has no rolling update`;
-  if (!watched.rollout) return `${name} is removed or replaced`;
+  if (!watched.rollout) return isEmpty && heir ? undefined : `${name} is removed or replaced`;
   if (watched.rollout.replicas === 0)
     return workload.kind === "DaemonSet" ? `${name} leaves its nodes` : `${name} is scaled to zero`;
   // The other reasons explain only an outage that ends.
@@ -59,7 +66,8 @@ function judgeService(service: WatchedService, backends: readonly Backend[]): Co
     return { ...outage, severity: "note", cause: `${cause}, because ${[...reasons].join(", and ")}`, facts: [] };
   }
   const { facts, fix } = describeChange(service);
-  const promise = isEmpty ? "which still has pods" : "whose strategy keeps pods in service";
+  const survivor = rolling.heir ? `whose containers now run in ${formatObject(rolling.heir)}` : "which still has pods";
+  const promise = isEmpty ? survivor : "whose strategy keeps pods in service";
   const before = `before: it had ${pluralize(rolling.pods, "ready pod")} of ${formatObject(rolling.workload)}, ${promise}`;
   return { ...outage, severity: "error", cause, facts: [before, ...facts], fix };
 }
@@ -84,14 +92,20 @@ function judgeWorkload(watched: WatchedWorkload): Conclusion | undefined {
 export function judgeAvailability(
   { workloads, services }: Availability,
   isFailing: (object: NamedObject) => boolean,
+  findHeirs: (workload: NamedObject) => NamedObject[],
 ): Conclusion[] {
   const byKey = new Map(workloads.map((watched) => [keyOfObject(watched.object), watched]));
+  function toBackend({ workload, pods }: WatchedService["backends"][number]): Backend {
+    const watched = byKey.get(keyOfObject(workload));
+    const heirs = watched?.rollout ? [] : findHeirs(workload);
+    const heir = heirs.find((each) => each.namespace === workload.namespace && !isFailing(each));
+    return { workload, pods, watched, heir };
+  }
   const conclusions: Conclusion[] = [];
   const reported = new Set<WatchedWorkload | undefined>();
   for (const service of services) {
     if (!service.wasEmptied || isFailing(service.object)) continue;
-    const working = service.backends.filter(({ workload }) => !isFailing(workload));
-    const backends = working.map((backend) => ({ ...backend, watched: byKey.get(keyOfObject(backend.workload)) }));
+    const backends = service.backends.filter(({ workload }) => !isFailing(workload)).map(toBackend);
     if (backends.length === 0) continue;
     const conclusion = judgeService(service, backends);
     conclusions.push(conclusion);

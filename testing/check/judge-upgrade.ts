@@ -8,6 +8,7 @@ import { judgeAvailability } from "./judge-availability.js";
 import { judgeCrdsFolder, judgeSecrets, judgeVariables } from "./judge-configuration.js";
 import { judgeDatabases } from "./judge-databases.js";
 import type { RehearsedRevisions } from "./judge-findings.js";
+import { createHeirFinder } from "./ledger.js";
 import { indexOf } from "./needs.js";
 import type { ObservedFinding, StepRecord } from "./record.js";
 import { describeStep } from "./steps.js";
@@ -39,13 +40,14 @@ function conclude(unit: RehearsedRevisions, observed: readonly ObservedFinding[]
   const staleSecrets = observed.filter(({ finding }) => finding.code === "StaleSecret" && finding.severity !== "note");
   const isStaleSecret = selectObjects(staleSecrets.map(({ subject }) => subject));
   const isUnfinished = selectObjects(findings.filter(({ code }) => code === "NotReady").map(({ object }) => object));
+  const findHeirs = inventories ? createHeirFinder(inventories.before, inventories.after) : () => [];
 
   const conclusions: Conclusion[] = [];
   for (const record of steps) {
     const { availability, staleVariables = [], changedSecrets = [], refusals } = record;
     // Half of an upgrade says nothing about the whole.
     if (refusals.length > 0) continue;
-    if (availability) conclusions.push(...inStep(judgeAvailability(availability, isFailing), record));
+    if (availability) conclusions.push(...inStep(judgeAvailability(availability, isFailing, findHeirs), record));
     // A rollout that is stuck has old pods which it was going to replace.
     const lasting = staleVariables.filter(({ workload }) => !isUnfinished(workload) && !isFailing(workload));
     conclusions.push(...judgeVariables(lasting, isStaleSecret));

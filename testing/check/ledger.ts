@@ -1,4 +1,5 @@
 /** Accounts for each object that the old revision has installed. Pure. */
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
 import { helmHooksOf } from "../../diagnosis/objects/workloads.js";
 import type { Inventory, ObjectFate, StockedObject, UpgradeChange } from "./record.js";
@@ -18,6 +19,24 @@ export const compileLedger = (before: Inventory, after: Inventory): LedgerEntry[
   [...before.objects].map(([key, stocked]) => ({ ...stocked, fate: compare(stocked, after.objects.get(key)) }));
 
 type StockedWorkload = NonNullable<StockedObject["workload"]>;
+
+/** The names of its containers, with their images in any version. */
+function programsOf({ images }: StockedWorkload): string {
+  const containers = Object.entries(images).map(([name, image]) => `${name} ${image.replace(/(:[^/@]*)?(@.*)?$/, "")}`);
+  return containers.sort().join();
+}
+
+/** Returns a function that lists the added workloads which run the same programs as one of the old revision. */
+export function createHeirFinder(before: Inventory, after: Inventory): (workload: NamedObject) => NamedObject[] {
+  const added = [...after.objects].flatMap(([key, { object, workload }]) =>
+    workload?.pods.length && !before.objects.has(key) ? { object, programs: programsOf(workload) } : [],
+  );
+  const byPrograms = Map.groupBy(added, ({ programs }) => programs);
+  return (object) => {
+    const old = before.objects.get(keyOfObject(object))?.workload;
+    return (old && byPrograms.get(programsOf(old))?.map((heir) => heir.object)) ?? [];
+  };
+}
 
 /** Scaling only adds pods, or only removes some. */
 function hasRestarted(before: StockedWorkload, after: StockedWorkload): boolean {

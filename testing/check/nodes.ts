@@ -1,17 +1,14 @@
 /** Plans the nodes of a path's cluster, so that they have the labels and resources that its pods name. Pure. */
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import { HOSTNAME_LABEL } from "../../api/kinds/core/node/labels.js";
-import { apiVersionOf } from "../../api/kinds/kind.js";
-import { KINDS } from "../../api/kinds/registry.js";
 import type { NodeSelector, PersistentVolume, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
-import { DecodeError } from "../../api/machinery/decode-error.js";
 import { isDNS1123Subdomain } from "../../api/machinery/names.js";
-import { resultOrError } from "../../api/machinery/unless-throws.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { validateNodePools } from "../../cluster/options/node-pools.js";
 import { subjectOf, templateOf, WORKLOADS } from "../../diagnosis/objects/workloads.js";
 import type { NodePool } from "../../kubelet/index.js";
-import { decodeLoosely } from "../../server/codec/decode.js";
+import { isCustom } from "./needs.js";
+import { decodeBuiltIn } from "./references.js";
 import type { ClusterNeed, DefinedObject } from "./types.js";
 
 type NodeLabels = Readonly<Record<string, string>>;
@@ -57,21 +54,13 @@ function demandOfPods(spec: PodSpec, replicas: number | undefined): Omit<NodeDem
   };
 }
 
-const PLACED_KINDS = KINDS.filter(({ kind }) => WORKLOADS.has(kind) || kind === "PersistentVolume");
-
-/** Returns undefined for another kind, and for an object that is malformed, which the API server reports. */
-function decodePlaced({ object }: DefinedObject): ConventionalObject | undefined {
-  const kind = PLACED_KINDS.find((each) => each.kind === object.kind && apiVersionOf(each) === object.apiVersion);
-  const decoded = kind && resultOrError(DecodeError, () => decodeLoosely(kind.schema, object));
-  return decoded instanceof DecodeError ? undefined : decoded;
-}
-
 function demandOf(item: DefinedObject): NodeDemand | undefined {
   const {
     file,
     object: { kind },
   } = item;
-  const object = decodePlaced(item);
+  const isPlaced = !isCustom(item) && (WORKLOADS.has(kind) || kind === "PersistentVolume");
+  const object: ConventionalObject | undefined = isPlaced ? decodeBuiltIn(item) : undefined;
   if (!object) return undefined;
   if (kind === "PersistentVolume") {
     const { spec } = object as PersistentVolume;

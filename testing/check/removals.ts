@@ -3,7 +3,7 @@ import type { NamedObject } from "../../client/explanations/phrase.js";
 import { LOSS_CODES } from "../../diagnosis/data/findings.js";
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
 import type { RehearsedRevisions } from "./judge-findings.js";
-import { compileLedger, type LedgerEntry } from "./ledger.js";
+import { compileLedger, createHeirFinder, type LedgerEntry } from "./ledger.js";
 import { indexOf, isCustom, mentions, nameOf } from "./needs.js";
 import type { ClaimUser, Inventory, ObservedFinding, StockedClaim, StockedObject } from "./record.js";
 import type { RenderedRevision } from "./types.js";
@@ -29,6 +29,7 @@ export interface Removal {
 interface LedgerContext {
   readonly after: Inventory;
   readonly current: RenderedRevision;
+  findHeirs(workload: NamedObject): NamedObject[];
   /** Volumes and claims by their disks. */
   readonly disksBefore: ReadonlyMap<unknown, readonly StockedObject[]>;
   readonly disksAfter: ReadonlyMap<unknown, readonly StockedObject[]>;
@@ -81,7 +82,9 @@ function findHarm(entry: LedgerEntry, claim: StockedClaim, ledger: LedgerContext
   if (users.length === 0 || wasScaledDown(claim, after)) return undefined;
   const hasWorkload =
     users.some((user) => after.objects.has(keyOfObject(user))) ||
-    after.successors.get(key)?.some(({ isCertain }) => isCertain);
+    after.successors.get(key)?.some(({ isCertain }) => isCertain) ||
+    // A workload that moves to another namespace starts on a new claim there.
+    users.some((user) => ledger.findHeirs(user).some(({ name }) => name === user.name));
   return survivor.claim?.isProtected && !hasWorkload ? "protected" : "abandoned";
 }
 
@@ -121,7 +124,8 @@ function judgeLedger(
 ): Removal[] {
   if (!old || !inventories) return [];
   const { before, after } = inventories;
-  const ledger = { after, current, disksBefore: groupByDisk(before), disksAfter: groupByDisk(after) };
+  const findHeirs = createHeirFinder(before, after);
+  const ledger = { after, current, findHeirs, disksBefore: groupByDisk(before), disksAfter: groupByDisk(after) };
   const defined = indexOf(old);
 
   function judgeEntry(entry: LedgerEntry): Removal | undefined {

@@ -16,7 +16,7 @@ import { findNamedScript, type WorkingDir } from "./own-script.js";
 const PROJECT_PROGRAMS = ["node_modules/.bin", ".venv/bin"];
 
 /** Returns the first word, and the first after `--`. An entry script may also pass one argument to `sh -c` or `eval`. */
-export function listLeadingWords(args: readonly string[]): string[] {
+function listLeadingWords(args: readonly string[]): string[] {
   const separator = args.indexOf("--");
   const leading = separator < 0 ? [args[0]] : [args[0], args[separator + 1]];
   return leading.map((word = "") => word.trim().split(/\s/)[0]).filter((word) => word !== "" && !word.startsWith("-"));

@@ -73,7 +73,11 @@ const reconfigured =
   };
 
 const database =
-  (images: readonly [string, string], mountPath: string, { isOnClaim = true, isOpaque = true } = {}): Change =>
+  (
+    images: readonly [string, string],
+    mountPath: string,
+    { isOnClaim = true, isOpaque = true, isMigrated = false } = {},
+  ): Change =>
   (name, isNew) => {
     const password = isOpaque ? { valueFrom: { secretKeyRef: { name: "login", key: "password" } } } : { value: "tea" };
     const container = {
@@ -86,7 +90,8 @@ const database =
     const server = workload(name, {
       spec,
       container,
-      podAnnotations: {},
+      annotations: isMigrated && isNew ? { "mockube.dev/ignore-warnings": "IncompatibleData" } : {},
+      podAnnotations: isMigrated && isNew ? { "simulate.mockube.dev/containers": "opaque" } : {},
       pod: { volumes: [{ name: "data", ...volume }] },
     });
     return isOnClaim ? [named(claim(), name), server] : [server];
@@ -194,6 +199,7 @@ const CONFIGURATION: [string, Change, string?][] = [
   ["postgres-minor", database(["postgres:16", "postgres:16.9"], PGDATA)],
   ["postgres-scratch", database(["postgres:16", "postgres:17"], PGDATA, { isOnClaim: false })],
   ["postgres-runs", database(["postgres:16", "postgres:17"], PGDATA, { isOpaque: false }), "error NotReady"],
+  ["postgres-migrated", database(["postgres:16", "postgres:17"], PGDATA, { isOpaque: false, isMigrated: true })],
   ["pgvector", database(["pgvector/pgvector:pg16", "pgvector/pgvector:pg17"], PGDATA), "warning IncompatibleData"],
   ["mysql", database(["mysql:8.0", "mysql:8.4"], "/var/lib/mysql")],
 ];

@@ -1,12 +1,15 @@
 /** Input that needs more than a path: the APIs of the user's cluster, standard input, and large objects. */
+import { spawnSync } from "node:child_process";
+import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { needsServerSideApply } from "../../../testing/check/server-side.js";
-import { deployment, manifest } from "../../diagnosis/support.js";
-import { hasTool } from "../../support/tools.js";
+import { buildOnce } from "../../cli/mockube.js";
+import { claim, deployment, manifest } from "../../diagnosis/support.js";
+import { hasNamespaces, hasTool } from "../../support/tools.js";
 import { revision } from "./records.js";
 import { render } from "./rendering.js";
-import { chart, createProject, withClaim } from "./support.js";
+import { chart, createProject, named, withClaim } from "./support.js";
 
 describe.runIf(hasTool("helm"))("--api-versions", () => {
   const requirement = (entry: string): string =>
@@ -82,5 +85,25 @@ describe.runIf(hasTool("kubectl"))("a large object", () => {
     const { stdout } = await project.check("new.yaml --against old.yaml --timeout 20s");
     expect(stdout).toMatch(/^error: new.yaml: deployment\/grown: /m);
     expect(stdout).toMatch(/^error: new.yaml: deployment\/shrunk: /m);
+  });
+});
+
+it.runIf(hasTool("kubectl") && hasNamespaces())("gives no verdict on a disk that fills up, and names it", () => {
+  const database = deployment(
+    {
+      image: "postgres:16",
+      env: [{ name: "POSTGRES_PASSWORD", value: "secret" }],
+      volumeMounts: [{ name: "data", mountPath: "/var/lib/postgresql/data" }],
+    },
+    { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "db" } }] },
+  );
+  const { folder, home, temporary } = createProject({ "app.yaml": [named(claim(), "db"), database] });
+  const script = 'mount -t tmpfs -o size=256k none "$TMPDIR"; exec "$0" check app.yaml';
+  const args = ["--map-root-user", "--mount", "sh", "-ec", script, path.join(buildOnce(), "mockube")];
+  const env = { ...process.env, HOME: home, TMPDIR: temporary };
+  const { status, stderr } = spawnSync("unshare", args, { cwd: folder, env, encoding: "utf8" });
+  expect({ status, stderr }).toEqual({
+    status: 2,
+    stderr: expect.stringContaining(`no space is left in ${temporary}`),
   });
 });

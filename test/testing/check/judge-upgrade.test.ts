@@ -1,8 +1,10 @@
 /** Judges records that are written by hand. Each harmful change has a harmless twin beside it. */
 import { describe, expect, it } from "vitest";
+import { keyOfObject } from "../../../diagnosis/findings/finding.js";
 import { type CheckedUnit, judge } from "../../../testing/check/judge.js";
 import type {
   ChangedSecret,
+  Inventory,
   ObservedFinding,
   Rollout,
   StaleVariables,
@@ -100,6 +102,22 @@ describe("the availability during an upgrade", () => {
   ])("reports one finding for %s", (_, observation, expected) => {
     const availability = { services: [emptied()], workloads: [watched()] };
     expect(afterUpgrade({ availability }, [observation])).toBe(expected);
+  });
+
+  it.each([
+    ["the same program", "shop:2", OUTAGE],
+    ["another program", "blog:1", STATED],
+  ])("judges a Service that stays empty beside a new workload with %s", (_, image, expected) => {
+    const inventoryOf = (name: string, app: string): Inventory => {
+      const object = ref("Deployment", name);
+      const stocked = { object, uid: name, digest: "", silencedCodes: [], workload: { images: { app }, pods: ["a"] } };
+      return { objects: new Map([[keyOfObject(object), stocked]]), successors: new Map() };
+    };
+    const availability = { services: [emptied({ isEmpty: true })], workloads: [watched({}, { rollout: undefined })] };
+    const steps = [{ ...step("upgrade"), availability }];
+    const inventories = { before: inventoryOf("shop", "shop:1"), after: inventoryOf("store", image) };
+    const rehearsal = { steps, inventories, replaced: [], withoutSchema: [] };
+    expect(summarize({ ...upgraded(steps), rehearsal })).toBe(expected);
   });
 
   it("reports an outage of both upgrades once, and none of an upgrade that was refused", () => {

@@ -77,6 +77,12 @@ const DELETED = "failed, error DeletedObject";
 
 describe("the ledger", () => {
   const unused = claim({ users: [] });
+  const kept = claim({ users: [], isProtected: true });
+  const running = (image: string, home = "default"): StockedObject => ({
+    ...web,
+    object: { ...web.object, namespace: home },
+    workload: { images: { app: image }, pods: ["a"] },
+  });
   it.each<[string, StockedObject[], StockedObject[], string]>([
     ["nothing changes", APP, APP, "passed"],
     ["a claim goes with its workload", APP, [], ERASED],
@@ -100,6 +106,13 @@ describe("the ledger", () => {
       "a protected claim loses its workload",
       APP,
       [claim({ users: [], isProtected: true })],
+      "passed, warning StrandedClaim",
+    ],
+    ["a protected claim's workload moves", [running("nginx:1"), claim()], [kept, running("nginx:2", "shop")], STRANDED],
+    [
+      "another program has that workload's name elsewhere",
+      [running("nginx:1"), claim()],
+      [kept, running("caddy:2", "shop")],
       "passed, warning StrandedClaim",
     ],
     ["a workload gives up a protected claim", APP, [web, claim({ users: [], isProtected: true })], STRANDED],

@@ -45,7 +45,7 @@ export interface Workload {
   retention?: { whenDeleted: "Retain" | "Delete"; whenScaled: "Retain" | "Delete" };
 }
 
-export interface Service {
+interface Service {
   name: string;
   selector: Record<string, string>;
   port: number;
@@ -113,7 +113,7 @@ export function pickProtection(random: SeededChoices, form: Form): Protection {
   return form === "chart" ? "keep" : random.pick(["flux", "argo"]);
 }
 
-export function generateClaim(random: SeededChoices, form: Form, name: string): Claim {
+function generateClaim(random: SeededChoices, form: Form, name: string): Claim {
   return {
     name,
     sizeGi: random.pick([2, 5]),
