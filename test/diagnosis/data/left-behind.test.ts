@@ -357,6 +357,7 @@ describe("each workload's view", () => {
   it.each<[string, Manifest, RegExp]>([
     ["a subPath", deployment(mounting("/data", "web"), onClaim("data")), /^warning HiddenData/],
     ["another claim", app("other"), /^warning StrandedClaim/],
+    ["an emptyDir", deployment(mounting(), { volumes: [{ name: "data", emptyDir: {} }] }), /^warning StrandedClaim/],
     ["no claim", deployment(), /^note StrandedClaim/],
   ])("is judged although a neighbour keeps the claim, if it gets %s", async (_, changed, expected) => {
     const cluster = await startWith([claim(), OTHER_CLAIM, app(), worker()]);
