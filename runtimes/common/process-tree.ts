@@ -1,6 +1,7 @@
 /** Finds, signals and suspends the processes that descend from a local program or a real container. */
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { constants } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { signalIfAlive } from "../../host/processes/kill-group.js";
@@ -93,6 +94,17 @@ export function listTrees(pids: readonly number[]): number[] {
 export const listProcessIds = (roots: readonly ProcessRoots[]): number[] =>
   findContainerProcesses(roots).map(({ pid }) => pid);
 
+/** Whether a process has set a signal to SIG_IGN. Undefined if it is gone, and outside Linux. */
+export function isIgnoring(pid: number, signal: NodeJS.Signals): boolean | undefined {
+  const status = unlessThrows(() => readFileSync(`/proc/${pid}/status`, "latin1")) ?? "";
+  const mask = /^SigIgn:\s+([0-9a-f]+)$/m.exec(status)?.[1];
+  return mask === undefined ? undefined : hasSignal(mask, constants.signals[signal]);
+}
+
+/** `hexMask` is from a process's file `status`. */
+export const hasSignal = (hexMask: string, signal: number): boolean =>
+  ((BigInt(`0x${hexMask}`) >> BigInt(signal - 1)) & 1n) > 0;
+
 /** Works only on Linux. */
 export function sampleProcesses(pids: readonly number[]): ProcessSample {
   // These fields are the CPU times of a process, and of its children that have exited.
@@ -111,6 +123,9 @@ export const hasBusyThread = (pids: readonly number[]): boolean =>
 export const isGroupAlive = (leader: number): boolean =>
   listProcesses().some(({ group, state }) => group === leader && !/^[ZX]/.test(state));
 
+export const isAnyAlive = (pids: readonly number[]): boolean =>
+  listProcesses().some(({ pid, state }) => pids.includes(pid) && !/^[ZX]/.test(state));
+
 /** Lists the command lines of the processes that lead a group. */
 export function listCommandLines(): { readonly parent: number; readonly words: readonly string[] }[] {
   if (process.platform === "linux") {
@@ -128,7 +143,7 @@ export function listCommandLines(): { readonly parent: number; readonly words: r
 }
 
 /** Lists the other processes in the leader's group, and also the leader's children, which may have left the group. */
-export const listGroupMembers = (leader: number, init: number): number[] =>
+export const listGroupMembers = (leader: number, init: number | undefined): number[] =>
   findContainerProcesses([{ leader, init }]).flatMap(({ pid, parent, group }) =>
     parent === leader || (group === leader && pid !== leader) ? pid : [],
   );

@@ -58,7 +58,7 @@ export class StoppingProcess implements StoppingContainer {
     return this.process.hasOutsideSignal();
   }
 
-  // The process is not process 1, so no signal is lost for lack of a handler. One that it ignores is its own choice.
+  // The process is not process 1, so no signal is lost for lack of a handler. Its launcher repeats one that it has ignored.
 
   handlesStopSignal(): boolean {
     return true;

@@ -1,6 +1,7 @@
 /** Signal numbers, and what a container's process 1 does with a signal. */
 import { constants } from "node:os";
 import { readHead } from "../../host/files/read-head.js";
+import { hasSignal } from "../common/process-tree.js";
 
 /** Source: signal(7), with glibc. */
 const REAL_TIME_SIGNALS = { MIN: 34, MAX: 64 };
@@ -12,9 +13,6 @@ export function toSignalNumber(signal: string): number {
   if (end) return REAL_TIME_SIGNALS[end as "MIN" | "MAX"] + Number(offset);
   return Number(name) || constants.signals[`SIG${name}` as NodeJS.Signals] || constants.signals.SIGTERM;
 }
-
-const hasSignal = (hexMask: string, signal: number): boolean =>
-  ((BigInt(`0x${hexMask}`) >> BigInt(signal - 1)) & 1n) > 0;
 
 export type SignalDisposition = "handles" | "ignores" | "unknown";
 

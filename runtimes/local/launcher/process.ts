@@ -6,12 +6,19 @@ import path from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { spawn } from "cross-spawn";
+import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
 import { suspendGuards } from "../../../client/kubeconfig/guards.js";
 import { toShellExitCode } from "../../../host/processes/exit-code.js";
 import { signalIfAlive } from "../../../host/processes/kill-group.js";
 import { waitAtMost } from "../../../kubelet/pod/real-time.js";
 import { IGNORE_STOP_SIGNALS } from "../../common/holder.js";
-import { isGroupAlive, listGroupMembers, type ProcessRoots } from "../../common/process-tree.js";
+import {
+  isAnyAlive,
+  isGroupAlive,
+  isIgnoring,
+  listGroupMembers,
+  type ProcessRoots,
+} from "../../common/process-tree.js";
 import { type WatchedFiles, withWatchdog } from "../watchdog.js";
 
 interface ProcessLaunch extends WatchedFiles {
@@ -44,7 +51,10 @@ export interface UserProcess {
   readonly exited: Promise<number>;
   /** Resolves if a signal that mockube did not send has ended nsenter, so that the program probably has it too. */
   readonly outsideSignal: Promise<NodeJS.Signals>;
-  /** From now on, the processes that get a signal with the main one may outlast it for any time, until SIGKILL. */
+  /**
+   * From now on, the processes that get a signal with the main one may outlast it for any time, until SIGKILL.
+   * One that ignores the signal gets it again when it stops doing so.
+   */
   awaitGroup(): void;
   /** Signals the process and its descendants, such as the binary that `go run` starts. */
   signal(signal: NodeJS.Signals): void;
@@ -81,6 +91,12 @@ export function withoutGuards<T>(start: () => T): T {
   } finally {
     resumeGuards();
   }
+}
+
+/** An entry script may ignore a signal until it has started its server, which would then never hear of it. */
+async function signalOnceHeeded(pid: number, name: NodeJS.Signals): Promise<void> {
+  while (isIgnoring(pid, name)) await sleep(GROUP_POLL_MS, undefined, { ref: false });
+  if (isIgnoring(pid, name) === false) signalIfAlive(pid, name);
 }
 
 /** Starts the process. Rejects if the system cannot. */
@@ -121,6 +137,9 @@ export async function startProcess(launch: ProcessLaunch, onOutput: OutputHandle
 
   let isSignalled = false;
   let awaitsGroup = false;
+  /** The processes that have got the signal of a grace period. One that has started later would never end by itself. */
+  let recipients: number[] | undefined;
+  const isAwaited = (): boolean => awaitsGroup && (recipients ? isAnyAlive(recipients) : isGroupAlive(pid));
   const outsideSignal = Promise.withResolvers<NodeJS.Signals>();
   const exited = once(child, "exit").then(async ([code, exitSignal]) => {
     // As in a container, descendants end with the main process. After a signal they get a grace period, because
@@ -129,8 +148,9 @@ export async function startProcess(launch: ProcessLaunch, onOutput: OutputHandle
     const isSignalledFromOutside = pidNamespace && (exitSignal === "SIGTERM" || exitSignal === "SIGHUP");
     if (isSignalledFromOutside && !isSignalled) outsideSignal.resolve(exitSignal);
     const hasGrace = isSignalled || isSignalledFromOutside;
-    await waitAtMost(outputRead, hasGrace ? DESCENDANT_GRACE_MS : 0);
-    while (hasGrace && awaitsGroup && isGroupAlive(pid)) await sleep(GROUP_POLL_MS);
+    const graceMs = recipients ? MIN_GRACE_MS : DESCENDANT_GRACE_MS;
+    await waitAtMost(outputRead, hasGrace ? graceMs : 0);
+    while (hasGrace && isAwaited()) await sleep(GROUP_POLL_MS);
     signal("SIGKILL");
     await waitAtMost(outputRead, LAST_OUTPUT_MS);
     for (const stream of OUTPUT_STREAMS) child[stream]?.destroy();
@@ -149,7 +169,10 @@ export async function startProcess(launch: ProcessLaunch, onOutput: OutputHandle
     },
     signal(name) {
       isSignalled = true;
+      if (awaitsGroup) recipients = [...(pidNamespace ? [] : [pid]), ...listGroupMembers(pid, pidNamespace?.init)];
+      const deaf = recipients?.filter((member) => isIgnoring(member, name)) ?? [];
       signal(name);
+      for (const member of deaf) void signalOnceHeeded(member, name);
     },
   };
 }

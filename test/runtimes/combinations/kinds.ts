@@ -18,7 +18,7 @@ export const LOCAL_KINDS: readonly Kind[] = [
   { name: "run-no-mounts", runtime: "run", hasMounts: false },
 ];
 
-/** A local program accepts no faults, and has two seconds to stop. */
+/** A local program accepts no faults here. */
 export const isLocal = (kind: Kind): boolean => LOCAL_KINDS.includes(kind);
 
 /** Other local programs are simulated in a fork. */

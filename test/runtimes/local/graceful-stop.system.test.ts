@@ -13,12 +13,16 @@ import { callRedis, PASSWORD, RELEASES } from "./machine-servers.js";
 
 /**
  * Its first argument is what it does at its stop signal. `slow` needs more than the two seconds of a quick stop, and
- * `wrapper` ends at once, before its slow child.
+ * `wrapper` ends at once, before its slow child. `late` ignores it until it has killed a child.
  */
 const PROGRAM = `data=$MOCKUBE_ROOT/data
 case $1 in
   wrapper) sh "$0" slow >/dev/null 2>&1; exit ;;
   deaf) trap '' TERM ;;
+  late)
+    sleep 600 &
+    trap '' TERM; echo "$NAME up" >>"$data/log"; wait
+    trap 'echo "$NAME saved" >>"$data/log"; exit' TERM; sleep 600 & wait; exit ;;
   slow) trap 'echo stopping; sleep 2.5; echo "$NAME saved" >>"$data/log"; exit' TERM ;;
 esac
 sleep 600 &
@@ -37,7 +41,7 @@ function createFolder() {
       .filter((file) => path.basename(file) === "log")
       .flatMap((file) => readFileSync(path.join(state, file), "utf8").trim().split("\n"));
   const mappings = (settings: Partial<ImageMapping> = { network: "pod" }): ImageMapping[] =>
-    ["slow", "deaf", "wrapper"].map((image) => ({ image, command: ["sh", program, image], ...settings }));
+    ["slow", "deaf", "wrapper", "late"].map((image) => ({ image, command: ["sh", program, image], ...settings }));
   const whenUp = (count: number) =>
     expect.poll(() => readLogs().filter((line) => line.endsWith(" up"))).toHaveLength(count);
   return { folder, state, program, readLogs, mappings, whenUp };
@@ -80,6 +84,20 @@ describe.skipIf(!hasNamespaces())("a graceful stop", () => {
     expect((await resumed.wait("pod/slow", "ready")).status?.containerStatuses?.[0].restartCount).toBe(0);
     expect(await resumed.logs("pod/frozen")).toContain("stopping");
   });
+
+  it.each([{ network: "pod" }, { mounts: false }] as const)(
+    "repeats a stop signal that a program has ignored while it was starting, with %o",
+    async (settings) => {
+      const { state, readLogs, mappings, whenUp } = createFolder();
+      const { cluster, notices } = await start({}, { state, run: mappings(settings) });
+      await cluster.apply(writer("late", "late", {}, { terminationGracePeriodSeconds: 30 }));
+      await whenUp(1);
+      await cluster.stop({ graceful: true });
+      expect(readLogs()).toEqual(["late up", "late saved"]);
+      // Its second child has got no signal, and is not awaited.
+      expect(notices.join()).not.toContain("killed");
+    },
+  );
 
   it("does not wait in a cluster in memory, even for a stopped process", async () => {
     const { program, mappings } = createFolder();
