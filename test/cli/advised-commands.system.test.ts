@@ -190,7 +190,10 @@ it("runs a local program in the cluster that the user has named", async () => {
   const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
   save("app.json", { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "app" }, spec });
   await paste("mockube up -d --name shop --pace instant --from app.json");
-  const run = await adviceOf("mockube run deployment/app --name shop --no-mounts --cwd-access write sh", "run");
+  const run = await adviceOf(
+    "mockube run deployment/app --name shop --network host --no-mounts --cwd-access write sh",
+    "run",
+  );
   await pasteUntil(run.replace("COMMAND", "sh"), "started-2");
 
   fs.symlinkSync("/bin/sh", path.join(home, "my app"));
