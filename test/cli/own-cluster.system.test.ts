@@ -35,7 +35,7 @@ describe("a wrapped command, if the user has a cluster", () => {
   });
 
   it("is refused by exec if it names that kubeconfig, and runs as the refusal advises", async () => {
-    const refusal = /names your own kubeconfig, .*, which leads to https:.*sh -c.*"\$KUBECONFIG".*=allow\n$/;
+    const refusal = /names your own kubeconfig, .*, which leads to https:.*\$KUBECONFIG.*sh -c.*=allow\n$/;
     for (const word of [`--kubeconfig=${kubeconfig}`, `KUBECONFIG=${kubeconfig}`])
       expect(await exec("echo started", word)).toEqual({ code: 1, stdout: "", stderr: expect.stringMatching(refusal) });
     expect(await exec('grep -q "$MOCKUBE_URL" "$KUBECONFIG"')).toEqual({ code: 0, stdout: "", stderr: "" });
@@ -46,9 +46,10 @@ describe("a wrapped command, if the user has a cluster", () => {
   it("has the real home folder, so that emptying a copy keeps the original", async () => {
     mkdirSync(path.join(home, "fixtures"));
     const fixture = write("fixtures/orders", "precious");
-    const before = readdirSync(home);
+    const listHome = (): string[] => readdirSync(home).filter((name) => name !== ".mockube-shims");
+    const before = listHome();
     const { stdout } = await exec('echo "$HOME"; cp -r ~/fixtures ~/copy; rm -rf ~/copy/*; rmdir ~/copy');
-    expect([stdout, readFileSync(fixture, "utf8"), readdirSync(home)]).toEqual([`${home}\n`, "precious", before]);
+    expect([stdout, readFileSync(fixture, "utf8"), listHome()]).toEqual([`${home}\n`, "precious", before]);
   });
 
   it.skipIf(!hasTool("kubectl"))("reaches that cluster in a script only as the refusal advises", async () => {

@@ -222,7 +222,7 @@ describe("Redis that may not write to its volume", () => {
     await cluster.fork();
     expect(notices).toEqual([message]);
     expect((await post("stop")).body.message).toContain("add --force");
-    expect((await post("stop?force=true")).body).toEqual({ warning: message });
+    expect((await post("stop?force=true")).body).toEqual({ warning: message, discards: [] });
   });
 });
 
