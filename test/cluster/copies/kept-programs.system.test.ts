@@ -104,7 +104,7 @@ describe.skipIf(process.platform === "win32")("a kept cluster with local program
     await again.shows(/export KUBECONFIG/);
     again.kill("SIGTERM");
     const { stdout } = await again.ended;
-    expect(stdout).toContain("app runs");
+    expect(stdout).toContain("app is mapped to");
     expect(stdout).not.toContain("tutorials");
     expect((await open(folder)).notices).toContainEqual(expect.stringContaining("image app"));
   });
