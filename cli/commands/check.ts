@@ -100,7 +100,21 @@ function refuseForeignFlags(command: Command): void {
 function addPathFlags(command: Command, helmFlags: string[]): Command {
   command
     .optionsGroup(WITH_PATH)
-    .option("--against <ref>", "install this Git revision, folder or packed chart first, and upgrade it")
+    .option("--against <ref>", "install this Git revision, folder, packed chart or recording first, and upgrade it")
+    .option("--all", "with --against, also rehearse what has not changed")
+    .option("--exclude <folder>", "leave this folder out; can be repeated", (folder, folders: string[] = []) => [
+      ...folders,
+      folder,
+    ])
+    .option("--prepare <command>", "run this in a copy of each chart or kustomization, in both revisions")
+    .addOption(
+      new Option("--render <command>", "run this in a copy of each revision, and check its output").conflicts([
+        "prepare",
+        "as",
+        "exclude",
+      ]),
+    )
+    .addOption(new Option("--as <tool>", "deploy a chart as this tool does, instead of Helm").choices(["argocd"]))
     .option(
       "--allow-removal <name>",
       "accept the loss of an object or a folder, such as pvc/uploads; can be repeated",

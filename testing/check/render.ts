@@ -6,11 +6,13 @@ import { getRelease } from "../../api/kinds/releases/index.js";
 import { formatList } from "../../diagnosis/findings/finding.js";
 import { placeOf, type RemovalAllowance } from "./allowances.js";
 import { renderChart } from "./chart.js";
+import { prepareFolder, runRenderCommand } from "./commands.js";
 import { invalidManifest } from "./findings.js";
 import { renderKustomization } from "./kustomization.js";
 import { assertFileSize, assertPodCount } from "./limits.js";
 import { fillInValues, normalize, readManifestFiles } from "./manifests.js";
 import { pairRenames, type RenameCandidate } from "./moves.js";
+import { addRecordedRevisions, isRecording } from "./recording.js";
 import { type OldSource, openSources, openWorkingTree, type PathSources } from "./sources.js";
 import { isBelow, type RevisionTree, shown, treeOfFile } from "./trees.js";
 import {
@@ -67,13 +69,16 @@ async function readFiles(
 }
 
 async function renderRevision(
-  { scratch, options }: PathRun,
-  tree: RevisionTree,
+  run: PathRun,
+  source: RevisionTree,
   unit: CheckUnit,
   notes: RenderNotes,
   successor?: Successor,
 ): Promise<RenderedRevision> {
+  const { scratch, options } = run;
   const { namespace = "default", cluster } = options;
+  const isPrepared = options.prepare !== undefined && unit.type !== "manifests";
+  const tree = isPrepared ? await prepareFolder(run, source, unit.path) : source;
   const place = { scratch, target: path.join(scratch, `copy-${randomUUID().slice(0, 8)}`), notes };
   if (unit.type === "chart") {
     const kubernetes = getRelease(cluster.kubernetesVersion, cluster.featureGates);
@@ -84,7 +89,9 @@ async function renderRevision(
   }
   const objects =
     unit.type === "manifests"
-      ? await readFiles(tree, unit.files, namespace, notes)
+      ? options.render === undefined
+        ? await readFiles(tree, unit.files, namespace, notes)
+        : await readManifestFiles([[unit.path, await runRenderCommand(run, tree, unit.path)]], namespace, notes)
       : await renderKustomization(tree, unit.path, { ...place, lender: successor });
   const filled = objects.map((item) => normalize(fillInValues(item, notes)));
   assertPodCount(filled);
@@ -328,6 +335,13 @@ async function renderUnits(run: PathRun, given: string): Promise<RenderedPath> {
   const sources = await openSources(run, root);
   const { tree, old, repository } = sources;
 
+  if (run.options.render !== undefined) {
+    const unit: CheckUnit = { type: "manifests", path: root, files: [] };
+    const current = { ...(await renderCurrent(run, tree, unit)), repository };
+    const successor = { tree, chart: undefined, path: root };
+    const both = old && current.current ? await withOld(current, () => renderOld(run, old.tree, unit, successor)) : current;
+    return { units: [both], trailers: selectTrailers(sources, root) };
+  }
   const rendered: RenderedUnit[] = [];
   for (const unit of await findUnits(tree, root)) rendered.push(await renderCurrent(run, tree, unit));
   const present = rendered.filter((unit) => !hasNoManifests(unit));
@@ -345,7 +359,9 @@ async function renderUnits(run: PathRun, given: string): Promise<RenderedPath> {
 /** A path that cannot be read gives one unit, with the reason. */
 export async function renderPath(run: PathRun, given: string): Promise<RenderedPath> {
   try {
-    return await renderUnits(run, given);
+    if (!isRecording(run.options.against)) return await renderUnits(run, given);
+    const { units } = await renderUnits({ ...run, options: { ...run.options, against: undefined } }, given);
+    return { units: await addRecordedRevisions(run, units), trailers: [] };
   } catch (error) {
     if (!(error instanceof NoVerdictError)) throw error;
     const unit = describeUnit({ type: "manifests", path: given, files: [] });

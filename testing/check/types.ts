@@ -5,8 +5,18 @@ import type { ClusterOptions } from "../../cluster/options/index.js";
 import type { Finding } from "../../diagnosis/findings/finding.js";
 
 export interface PathCheckOptions {
-  /** A Git revision, an old copy or archive of the path, or the root of another checkout. */
+  /** A Git revision, an old copy or archive of the path, the root of another checkout, or the recording of a cluster. */
   readonly against?: string | undefined;
+  /** Whether to rehearse what has not changed too. */
+  readonly all?: boolean | undefined;
+  /** Folders to leave out. */
+  readonly exclude?: readonly string[] | undefined;
+  /** A shell command that runs in a copy of each chart or kustomization, before it is rendered. */
+  readonly prepare?: string | undefined;
+  /** A shell command that prints the manifests of a path. */
+  readonly render?: string | undefined;
+  /** The tool that deploys a chart, if it is not Helm. */
+  readonly as?: "argocd" | undefined;
   /** Names of the objects and folders whose removal is intended. */
   readonly allowRemoval?: readonly string[] | undefined;
   readonly namespace?: string | undefined;
