@@ -8,14 +8,14 @@ import { toClusterOptions } from "../../cluster/options/flags/cluster-options.js
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { UserError } from "../../host/user-error.js";
 import { limitAnnotations } from "../../testing/check/annotation-limit.js";
-import { formatAnnotations, formatReports, overallVerdict } from "../../testing/check/format.js";
+import { formatAnnotations, formatReports, isPrinted, overallVerdict } from "../../testing/check/format.js";
 import { checkPaths } from "../../testing/check/index.js";
 import { formatMarkdown } from "../../testing/check/markdown.js";
 import type { PathReport } from "../../testing/check/record.js";
 import { NoVerdictError, type PathCheckOptions } from "../../testing/check/types.js";
 import { green, print, printJson, printProgress, printStderr, red, warn } from "../output/print.js";
 
-export interface PathCheckRequest extends Omit<PathCheckOptions, "cluster" | "onProgress"> {
+export interface PathCheckRequest extends Omit<PathCheckOptions, "cluster" | "onProgress" | "onRehearsed"> {
   readonly clusterFlags: FlagValues;
   readonly json?: boolean;
   readonly allNotes?: boolean;
@@ -58,14 +58,16 @@ async function writeReport(file: string, text: string, flag: "a" | "w"): Promise
 }
 
 function toJson(reports: readonly PathReport[]): string {
+  const placeOf = ({ path, valuesFile, owners }: PathReport) => ({ path, valuesFile, owners });
   const all = <T>(list: (report: PathReport) => readonly T[]) =>
-    reports.flatMap((report) => list(report).map((item) => ({ ...item, path: report.path })));
+    reports.flatMap((report) => list(report).map((item) => ({ ...item, ...placeOf(report) })));
   const json = {
     apiVersion: "mockube.dev/v1",
     kind: "CheckReport",
     passed: reports.every(({ verdict }) => verdict === "passed"),
     workloads: reports.reduce((sum, { workloads }) => sum + workloads, 0),
-    paths: reports.map(({ findings, needs, notChecked, ...summary }) => summary),
+    paths: reports.filter(isPrinted).map(({ findings, needs, notChecked, ...summary }) => summary),
+    unchanged: reports.filter(({ isUnchanged }) => isUnchanged).map(placeOf),
     findings: all(({ findings }) => findings),
     needs: all(({ needs }) => needs),
     notChecked: all(({ notChecked }) => notChecked),
@@ -78,11 +80,15 @@ export async function runPathCheck(paths: readonly string[], request: PathCheckR
   const { clusterFlags, json, allNotes, markdown } = request;
   const cluster = await toClusterOptions(clusterFlags, warn);
   const platform = `Kubernetes ${getRelease(cluster.kubernetesVersion).version}, environment ${cluster.environment ?? "local"}`;
-  const reports = await checkPaths(paths, { ...request, cluster, onProgress: printProgress }).catch((error) => {
-    throw error instanceof NoVerdictError ? new UserError(error.message, NO_VERDICT) : error;
-  });
+  // A log has no line that could be overwritten.
+  const onRehearsed = process.stderr.isTTY ? undefined : printStderr;
+  const reports = await checkPaths(paths, { ...request, cluster, onProgress: printProgress, onRehearsed }).catch(
+    (error) => {
+      throw error instanceof NoVerdictError ? new UserError(error.message, NO_VERDICT) : error;
+    },
+  );
   printProgress();
-  const style = { platform, allNotes };
+  const style = { platform, allNotes, excluded: request.exclude };
   const lines = json ? [] : formatReports(reports, { ...style, paint });
   const isOnGitHub = process.env.GITHUB_ACTIONS === "true";
   if (isOnGitHub) printOnGitHub(reports, lines, json ? printStderr : print);

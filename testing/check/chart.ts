@@ -72,7 +72,7 @@ async function valuesFlags(
     // A file inside the chart has moved with it.
     const file = isBelow(given, successorPath) ? path.join(source, path.relative(successorPath, given)) : given;
     const copy = `${target}-values-${i}.yaml`;
-    if (successor && (await tree.typeOf(file)) === "file") await tree.copy(file, copy);
+    if ((await tree.typeOf(file)) === "file") await tree.copy(file, copy);
     // Helm reads a comma as the end of a name, and a pipe can be read only once.
     else if (!successor) await writeFile(copy, await readFile(file));
     flags.push("--values", existsSync(copy) ? copy : `${successor?.folder}-values-${i}.yaml`);
@@ -129,7 +129,9 @@ async function runTemplate(
 
   const result = await runProgram(scratch, ["helm", "template", ...args]);
   let output = result.isSuccess ? result.output : undefined;
-  if (!output && (await mayLackLookup(folder, result.error))) output = await renderInCluster(rendering, args);
+  // Argo CD renders without a cluster.
+  const mayUseCluster = !output && !rendering.options.as;
+  if (mayUseCluster && (await mayLackLookup(folder, result.error))) output = await renderInCluster(rendering, args);
   if (!output) throw await explainFailure(result.error, source, rendering);
 
   const objects: DefinedObject[] = [];
@@ -201,7 +203,8 @@ export async function renderChart(
   const objects = await renderObjects(source, chart, rendering);
   if (flags.includes(SKIP_SCHEMA) && !options.helmFlags.includes(SKIP_SCHEMA))
     notes.notChecked.push({ what: "the schema of the values, which may refer to a URL" });
-  return { objects, chart };
+  const repeated = options.as && !successor ? await renderObjects(source, chart, rendering) : undefined;
+  return { objects, chart, repeated };
 }
 
 /** Gives the copy the next patch version, and returns that. */

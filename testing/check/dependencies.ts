@@ -1,4 +1,5 @@
 /** Copies a chart with the dependencies that need no download. */
+import { existsSync } from "node:fs";
 import { cp, rm } from "node:fs/promises";
 import path from "node:path";
 import { decodeText } from "../../api/kinds/text.js";
@@ -77,8 +78,10 @@ export async function copyChart(copying: ChartCopying, source: string, target: s
 
 /** Downloaded dependencies are seldom committed, so the old revision gets those of the new one if they are the same. */
 export async function borrowDependencies(folder: string, lender: string): Promise<void> {
+  // Git may ignore the lock file too.
+  const hasLock = existsSync(path.join(folder, "Chart.lock"));
   const describe = async (chart: string): Promise<string> =>
-    String(await readOptional(chart, "Chart.lock")) || JSON.stringify(await dependenciesOf(chart));
+    hasLock ? String(await readOptional(chart, "Chart.lock")) : JSON.stringify(await dependenciesOf(chart));
   const [own, other] = (await Promise.all([folder, lender].map(describe))).map((text) =>
     text.replace(/^generated:.*/m, ""),
   );

@@ -2,10 +2,40 @@
 import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { formatFindings, pluralize } from "../../diagnosis/check/report.js";
 import { formatList, formatTarget, NOT_RUN } from "../../diagnosis/findings/finding.js";
+import { formatOwner } from "./owners.js";
 import type { PathReport, UpgradeChange } from "./record.js";
 import type { ClusterNeed } from "./types.js";
 
 const SEVERITIES = ["error", "warning", "note"];
+
+const MAX_UNCHANGED_NAMES = 10;
+
+export function nameUnit({ path, valuesFile, owners }: Pick<PathReport, "path" | "valuesFile" | "owners">): string {
+  if (owners) return `${path} (${formatList(owners.map(formatOwner)) || "objects without an owner"})`;
+  return valuesFile ? `${path} (${valuesFile})` : path;
+}
+
+/** An unchanged unit can carry the findings that belong to none. */
+export const isPrinted = ({ isUnchanged, findings }: PathReport): boolean => !isUnchanged || findings.length > 0;
+
+/** Lists each application on its own, also if several would share a cluster. */
+export function listUnchanged(reports: readonly PathReport[]): string[] {
+  const unchanged = reports.filter(({ isUnchanged }) => isUnchanged);
+  return unchanged.flatMap((report) => (report.owners?.length ? report.owners.map(formatOwner) : nameUnit(report)));
+}
+
+/** Says what the check has left out. */
+export function formatSkipped(reports: readonly PathReport[], { excluded = [] }: ReportStyle): string[] {
+  const names = listUnchanged(reports);
+  const rest = names.length > MAX_UNCHANGED_NAMES ? `, and ${names.length - MAX_UNCHANGED_NAMES} more` : "";
+  const lines: string[] = [];
+  if (names.length > 0)
+    lines.push(
+      `${names.length} unchanged, and not rehearsed: ${names.slice(0, MAX_UNCHANGED_NAMES).join(", ")}${rest}`,
+    );
+  if (excluded.length > 0) lines.push(`excluded: ${excluded.join(", ")}`);
+  return lines.map(escapeControlCharacters);
+}
 
 function formatNeed({ kind, namespace, name, keys = [], file, createdBy, isNew }: ClusterNeed): string {
   const details = [keys.length > 0 && `keys: ${formatList(keys)}`, createdBy && `from ${createdBy}`].filter(Boolean);
@@ -48,6 +78,8 @@ export interface ReportStyle {
   /** Describes where the paths were checked. */
   readonly platform: string;
   readonly allNotes?: boolean | undefined;
+  /** The folders of `--exclude`. */
+  readonly excluded?: readonly string[] | undefined;
   /** Colours the words of a verdict. */
   paint?(verdict: PathReport["verdict"], words: string): string;
 }
@@ -63,15 +95,19 @@ const formatVerdict = (verdict: PathReport["verdict"], { paint }: ReportStyle): 
   paint?.(verdict, VERDICTS[verdict]) ?? VERDICTS[verdict];
 
 /** Has none of the user's text. */
-export function formatTotal(reports: readonly PathReport[], style: ReportStyle): string {
-  const count = (wanted: PathReport["verdict"]): number => reports.filter(({ verdict }) => verdict === wanted).length;
+export function formatTotal(all: readonly PathReport[], style: ReportStyle): string {
+  const reports = all.filter(({ isUnchanged }) => !isUnchanged);
+  const verdict = formatVerdict(overallVerdict(all), style);
+  if (reports.length === 0) return `${verdict}: nothing has changed, so nothing was rehearsed`;
+  const count = (wanted: PathReport["verdict"]): number => reports.filter((report) => report.verdict === wanted).length;
   const counts = `${count("passed")} passed, ${count("failed")} failed, ${count("none")} without a verdict`;
-  return `${formatVerdict(overallVerdict(reports), style)}: ${pluralize(reports.length, "path")} (${counts})`;
+  const noun = reports.some(({ valuesFile, owners }) => valuesFile || owners) ? "check" : "path";
+  return `${verdict}: ${pluralize(reports.length, noun)} (${counts})`;
 }
 
 /** The first line has the verdict. */
 export function formatPathReport(report: PathReport, style: ReportStyle): string[] {
-  const { path, steps, needs, objects, reason, remark } = report;
+  const { steps, needs, objects, reason, remark } = report;
   const findings = report.findings
     .filter(({ code }) => style.allNotes || code !== NOT_RUN)
     .toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
@@ -81,7 +117,7 @@ export function formatPathReport(report: PathReport, style: ReportStyle): string
   const summary = [pluralize(objects, "object"), count("error"), count("warning"), pluralize(needs.length, "need")];
   const [cause, ...advice] = reason?.split("\n") ?? [`${summary.join(", ")} (${style.platform})`];
   const [headline, ...details] = [
-    `${path}: ${cause}`,
+    `${nameUnit(report)}: ${cause}`,
     ...advice.map((line) => `  ${line}`),
     ...(remark ? [`  ${remark}`] : []),
     ...formatChanges(report),
@@ -99,8 +135,10 @@ export function formatPathReport(report: PathReport, style: ReportStyle): string
 
 /** Several reports get a total before them. */
 export function formatReports(reports: readonly PathReport[], style: ReportStyle): string[] {
-  if (reports.length === 1) return formatPathReport(reports[0], style);
-  return [formatTotal(reports, style), ...reports.flatMap((report) => ["", ...formatPathReport(report, style)])];
+  const skipped = formatSkipped(reports, style);
+  if (reports.length === 1 && !reports[0].isUnchanged) return [...formatPathReport(reports[0], style), ...skipped];
+  const printed = reports.filter(isPrinted).flatMap((report) => ["", ...formatPathReport(report, style)]);
+  return [formatTotal(reports, style), ...skipped, ...printed];
 }
 
 /** Source: GitHub's documentation of workflow commands. */
@@ -108,10 +146,8 @@ const escapeData = (text: string): string => text.replace(/[%\r\n]/g, encodeURIC
 const escapeProperty = (text: string): string => escapeData(text).replace(/[:,]/g, encodeURIComponent);
 
 /** `toWorkspacePath` makes a file's path relative to the root of the checkout. */
-export function formatAnnotations(
-  { findings, reason, path }: PathReport,
-  toWorkspacePath: (file: string) => string,
-): string[] {
+export function formatAnnotations(report: PathReport, toWorkspacePath: (file: string) => string): string[] {
+  const { findings, reason } = report;
   const annotations = findings.flatMap(({ severity, code, object, message, fix, hasFix = true, file, line }) => {
     if (severity === "note") return [];
     const properties = [
@@ -122,5 +158,7 @@ export function formatAnnotations(
     const text = `${object.kind ? `${formatTarget(object)}: ` : ""}${message}${hasFix ? `\nfix: ${fix}` : ""}`;
     return `::${severity} ${properties.join(",")}::${escapeData(text)}`;
   });
-  return reason ? [...annotations, `::error title=No verdict::${escapeData(`${path}: ${reason}`)}`] : annotations;
+  return reason
+    ? [...annotations, `::error title=No verdict::${escapeData(`${nameUnit(report)}: ${reason}`)}`]
+    : annotations;
 }

@@ -162,8 +162,16 @@ export async function readCommit(
     return files.map((file) => contents.get(file) ?? Buffer.alloc(0));
   }
 
+  // Following a link reads it, and each read starts Git.
+  const linkTargets = new Map<string, Promise<Buffer[]>>();
+  function readWithCachedLinks(files: readonly string[]): Promise<Buffer[]> {
+    const isLink = files.length === 1 && entries.get(files[0])?.type === "link";
+    return isLink ? linkTargets.getOrInsertComputed(String(objectIdOf(files[0])), () => read(files)) : read(files);
+  }
+  const objectIdOf = (file: string): string | undefined => entries.get(file)?.id;
+
   await addTree(top, commit, top.root);
-  return { typeOf: (file) => entries.get(file)?.type, namesIn, read };
+  return { typeOf: (file) => entries.get(file)?.type, namesIn, read: readWithCachedLinks, objectIdOf };
 }
 
 /** Lists the files that have CRLF only in the working tree, and that Git would commit with LF. Source: gitattributes(5). */

@@ -11,11 +11,13 @@ import type { Cluster } from "../../cluster/cluster.js";
 import { isNamespaceOrCrd } from "../../cluster/manifests/dependencies.js";
 import { sortByInstallOrder } from "../../cluster/manifests/order.js";
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
+import { keyOfObject } from "../../diagnosis/findings/finding.js";
 import { helmHooksOf } from "../../diagnosis/objects/workloads.js";
 import { createFinding, findMentioned } from "./findings.js";
 import { indexOf, nameOf } from "./needs.js";
+import { planUpgrade } from "./plan.js";
 import { runProgram } from "./programs.js";
-import { refusesPruning } from "./protection.js";
+import type { RevisionChange } from "./pruning.js";
 import { needsServerSideApply } from "./server-side.js";
 import type { StandIns } from "./stand-ins.js";
 import type { DefinedObject, FileFinding, RenderedChart, RenderedRevision } from "./types.js";
@@ -31,7 +33,6 @@ export interface Installer {
   readonly file: string;
 }
 
-const REPLACE_ANNOTATION = "mockube.dev/replace";
 /** How long controllers and hooks get to create an object, before it gets a stand-in. */
 const CREATION_MS = 5000;
 /** A finished Job outlasts one step whatever its TTL, so that Helm sees it succeed. */
@@ -146,6 +147,20 @@ function selectServerSide(
   return selected;
 }
 
+async function applyNamed(
+  installer: Installer,
+  revision: RenderedRevision,
+  old: RenderedRevision | undefined,
+  items: readonly DefinedObject[],
+  flags: readonly string[] = [],
+): Promise<FileFinding[]> {
+  if (items.length === 0) return [];
+  const serverSide = selectServerSide(revision, old);
+  const { large = [], small = [] } = Object.groupBy(items, (item) => (serverSide.has(item) ? "large" : "small"));
+  const refusals = await runKubectlApply(installer, revision, large, [...flags, "--server-side", "--force-conflicts"]);
+  return [...refusals, ...(await runKubectlApply(installer, revision, small, flags))];
+}
+
 async function applyManifests(
   installer: Installer,
   revision: RenderedRevision,
@@ -166,67 +181,53 @@ async function applyManifests(
 
   const others = sortByInstallOrder(revision.objects.filter(({ object }) => !isNamespaceOrCrd(object)));
   const named = others.filter(({ object }) => object.metadata.name);
-  const serverSide = selectServerSide(revision, old);
-  const { large = [], small = [] } = Object.groupBy(named, (item) => (serverSide.has(item) ? "large" : "small"));
-  refusals.push(...(await runKubectlApply(installer, revision, large, ["--server-side", "--force-conflicts"])));
-  refusals.push(...(await runKubectlApply(installer, revision, small)));
+  refusals.push(...(await applyNamed(installer, revision, old, named)));
   for (const item of others) if (!item.object.metadata.name) await applyDirectly(item);
   return refusals;
 }
 
-/** Whether the user, or the tool that deploys the object, deletes the old one first. */
-function isReplaced({ object }: DefinedObject, old: DefinedObject): boolean {
-  const annotations = object.metadata.annotations ?? {};
-  const acknowledgement = annotations[REPLACE_ANNOTATION];
-  if (acknowledgement !== undefined && acknowledgement !== old.object.metadata.annotations?.[REPLACE_ANNOTATION])
-    return true;
-  const isForced = annotations["kustomize.toolkit.fluxcd.io/force"]?.toLowerCase() === "enabled";
-  const isHook = isForced || "helm.sh/hook" in annotations || "argocd.argoproj.io/hook" in annotations;
-  return /^(Job|Pod)$/.test(object.kind) && (isHook || Reflect.has(object.spec ?? {}, "ttlSecondsAfterFinished"));
-}
-
-export function listReplaced(revision: RenderedRevision, old: RenderedRevision): DefinedObject[] {
-  const current = indexOf(revision);
-  return [...indexOf(old)].flatMap(([key, item]) => {
-    const successor = current.get(key);
-    // Helm replaces its hooks itself.
-    return successor && !(revision.chart && helmHooksOf(successor.object).length > 0) && isReplaced(successor, item)
-      ? item
-      : [];
-  });
-}
-
-async function deleteAll(
-  cluster: Cluster,
-  items: readonly DefinedObject[],
-  revision: RenderedRevision,
-  { wait = true } = {},
-): Promise<void> {
+/** A claim goes only after its pods, so no deletion is awaited on its own. */
+async function deleteAll(cluster: Cluster, items: readonly DefinedObject[], revision: RenderedRevision): Promise<void> {
   for (const item of items) {
     const { kind, namespace, name }: NamedObject = nameOf(item, revision);
     const type = [kind.toLowerCase(), groupOf(item.object.apiVersion)].filter(Boolean).join(".");
     // A hook may be gone, and so may the kind of a custom object.
-    await cluster.delete(`${type}/${name}`, { namespace, wait }).catch(() => {});
+    await cluster.delete(`${type}/${name}`, { namespace, wait: false }).catch(() => {});
   }
   if (items.length > 0) await cluster.time.settle(60_000);
 }
 
-/** Deletes what `revision` no longer has, as Flux and Argo CD do. A claim goes only after its pods, so nothing waits. */
-async function prune(
-  { cluster, movedObjects }: Installer,
-  old: RenderedRevision,
-  revision?: RenderedRevision,
-): Promise<void> {
-  const current = revision ? indexOf(revision) : new Map();
-  const removed = [...indexOf(old)].filter(([key]) => !current.has(key) && !movedObjects.has(key));
-  const pruned = removed.map(([, item]) => item).filter(({ object }) => !refusesPruning(object));
-  await deleteAll(cluster, pruned, old, { wait: false });
+/** Deletes what `current` no longer has, as Flux and Argo CD do. */
+async function prune({ cluster, movedObjects }: Installer, change: RevisionChange): Promise<void> {
+  const pruned = [...planUpgrade(change)].filter(([key, { action }]) => action === "prune" && !movedObjects.has(key));
+  await deleteAll(
+    cluster,
+    pruned.map(([, { item }]) => item),
+    change.old,
+  );
+}
+
+/** Deletes the objects that the upgrade creates again, and returns their names. Like Flux, it tries a forced update first. */
+export async function deleteReplaced(installer: Installer, change: RevisionChange): Promise<NamedObject[]> {
+  const { old, current } = change;
+  const plan = [...planUpgrade(change)];
+  const successors = indexOf(current);
+  const forced = plan.filter(([, { action }]) => action === "force").flatMap(([key]) => successors.get(key) ?? []);
+  const refusals = await applyNamed(installer, current, old, forced, ["--dry-run=server"]);
+  const refused = new Set(refusals.map(({ object }) => keyOfObject(object)));
+
+  const replaced = plan
+    .filter(([key, { action }]) => action === "recreate" || refused.has(key))
+    .map(([, { item }]) => item);
+  await deleteAll(installer.cluster, replaced, old);
+  return replaced.map((item) => nameOf(item, old));
 }
 
 /** Removes a unit that the new revision has deleted, and returns what was refused. */
-export async function uninstall(installer: Installer, old: RenderedRevision): Promise<FileFinding[]> {
+export async function uninstall(installer: Installer, change: RevisionChange): Promise<FileFinding[]> {
+  const { old } = change;
   if (!old.chart) {
-    await prune(installer, old);
+    await prune(installer, change);
     return [];
   }
   const error = await runHelm(installer, ["uninstall", `--namespace=${old.namespace}`, "--", old.chart.release]);
@@ -242,13 +243,11 @@ export async function install(
   old?: RenderedRevision,
 ): Promise<FileFinding[]> {
   const { cluster, standIns } = installer;
-  if (old) await deleteAll(cluster, listReplaced(revision, old), old);
-
   if (revision.chart) await standIns.prepare(cluster, revision);
   const refusals = await (revision.chart
     ? installChart(installer, revision, revision.chart)
     : applyManifests(installer, revision, old));
-  if (old && !revision.chart && refusals.length === 0) await prune(installer, old, revision);
+  if (old && !revision.chart && refusals.length === 0) await prune(installer, { old, current: revision });
   await cluster.time.advance(CREATION_MS);
   await standIns.complete(cluster);
   return refusals;

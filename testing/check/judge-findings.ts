@@ -4,6 +4,7 @@ import type { FindingCode } from "../../diagnosis/findings/codes.js";
 import { formatList, keyOfObject, NOT_RUN } from "../../diagnosis/findings/finding.js";
 import { createFinding, createLocator } from "./findings.js";
 import { createContradictionFinder, indexOf, nameOf } from "./needs.js";
+import { ownerOf } from "./owners.js";
 import type { ObservedFinding, Rehearsal, Step, StepOutcome } from "./record.js";
 import { describeStep } from "./steps.js";
 import type { FileFinding, RenderedRevision } from "./types.js";
@@ -179,6 +180,13 @@ function adviseOnUnservedKind(finding: FileFinding, kinds: readonly Kind[]): Fil
   return withFix({ ...finding, message }, `use the apiVersion ${apiVersionOf(served)}, and the fields of that version`);
 }
 
+/** Flux gives a chart's `lookup` the cluster, which no renderer has. */
+function mayUseLookup({ finding, subject }: Sighting, { current }: RehearsedRevisions): boolean {
+  if (finding.code !== "StaleSecret" || !subject || current.chart) return false;
+  const secret = indexOf(current).get(keyOfObject(subject));
+  return secret !== undefined && ownerOf(secret.object)?.kind === "HelmRelease";
+}
+
 export function judgeFindings(
   unit: RehearsedRevisions,
   { against, kinds }: { readonly against?: string | undefined; readonly kinds: readonly Kind[] },
@@ -192,6 +200,11 @@ export function judgeFindings(
       finding = withFact(finding, `this appeared at the step "${describeStep(step)}"`);
     if (isError(sighting) && oldErrors.has(key) && !NEVER_INHERITED.has(finding.code))
       finding = withFact({ ...finding, severity: "warning" }, `${against} has this error too`);
+    if (isError(sighting) && mayUseLookup(sighting, unit))
+      finding = withFact(
+        { ...finding, severity: "warning" },
+        "Flux keeps the old value if the chart reads it with lookup, which a renderer cannot do",
+      );
     finding =
       finding.code === "RefusedUpdate"
         ? adviseOnRefusedUpdate(finding, sighting)

@@ -16,6 +16,7 @@ import {
   typeOf,
 } from "./needs.js";
 import { listNodeNeeds } from "./nodes.js";
+import { ownerOf } from "./owners.js";
 import type { ObservedFinding, PathReport, Rehearsal } from "./record.js";
 import { reportRemovals } from "./removal-findings.js";
 import { listRemovals, type Removal } from "./removals.js";
@@ -43,16 +44,17 @@ export interface Policy extends Pick<PathCheckOptions, "against" | "failsOn" | "
 }
 
 function listSteps(
-  { current, old, rehearsal, reason, formerPath, deletedFolders }: CheckedUnit,
+  { current, old, rehearsal, reason, formerPath, isRemoved }: CheckedUnit,
   { against }: Policy,
 ): string[] {
   const names: string[] = [];
-  if (deletedFolders) names.push(`deleted since ${against}`);
+  if (isRemoved) names.push(`deleted since ${against}`);
   else if (formerPath) names.push(`was ${formerPath} in ${against}`);
   else if (against && current && !old && !reason) names.push(`new since ${against}`);
   if (!rehearsal?.steps.length) return names;
   if (old) names.push(`installed ${against}`);
-  if (rehearsal.replaced.length > 0) names.push(`replaced ${formatList(rehearsal.replaced.map(formatTarget))}`);
+  const { replaced = [] } = rehearsal.steps[0];
+  if (replaced.length > 0) names.push(`replaced ${formatList(replaced.map(formatTarget))}`);
   for (const { step, refusals } of rehearsal.steps)
     names.push(refusals.length > 0 ? `${describeStep(step)} (failed)` : describeStep(step));
   return names;
@@ -95,8 +97,13 @@ function listClusterNeeds(unit: RehearsedRevisions): ClusterNeed[] {
 const wasRefused = ({ baseline, steps }: Rehearsal): boolean =>
   baseline !== undefined && steps.slice(0, 1).some(({ refusals }) => refusals.length > 0);
 
+/** What Flux and Argo CD do besides applying and deleting. */
+const UNCHECKED_IN_APPLICATIONS =
+  "CRD policies, the order of hooks, sync waves, dependsOn, remediation, field conflicts, operators' data, and Secrets or CRDs that the input lacks";
+
 function listUnchecked(
-  { current, rehearsal }: RehearsedRevisions,
+  { type, valuesFile }: CheckedUnit,
+  { current, old, rehearsal }: RehearsedRevisions,
   findings: readonly FileFinding[],
   { valuesFiles, helmFlags }: Policy,
 ): UncheckedPart[] {
@@ -109,7 +116,11 @@ function listUnchecked(
     parts.push({ what: `${formatTarget(object)}: ${message.split("\n", 1)[0]}`, file });
   const skipped = findings.filter(({ code }) => code === NOT_RUN).map(({ object }) => formatTarget(object));
   if (skipped.length > 0) parts.push({ what: `the programs of ${formatList(skipped)}` });
-  if (current.chart) parts.push({ what: "other values than the chart's own and those of your flags" });
+  const hasOwner =
+    !current.chart && [...current.objects, ...(old?.objects ?? [])].some(({ object }) => ownerOf(object));
+  if (hasOwner) parts.push({ what: UNCHECKED_IN_APPLICATIONS });
+  const values = valuesFile ? "those of the chart's folder ci" : "the chart's own";
+  if (type === "chart") parts.push({ what: `other values than ${values} and those of your flags` });
   else if (valuesFiles.length + helmFlags.length > 0)
     parts.push({ what: "the flags for Helm, because this is no chart" });
   return parts;
@@ -151,10 +162,12 @@ function decide(
   const fails = ({ severity, code }: FileFinding): boolean =>
     severity === "error" || (severity === "warning" && policy.failsOn(code));
   if (findings.some(fails)) return { verdict: "failed" };
-  const unbound = findUnboundClaim(unit, findings);
-  if (unbound) return { verdict: "none", reason: unbound };
+  const reason = unit.reservation ?? findUnboundClaim(unit, findings);
+  if (reason) return { verdict: "none", reason };
   const emptiness = findEmptiness(unit);
-  if (!emptiness || unit.deletedFolders || allowedRemovals.length > 0) return { verdict: "passed" };
+  // An application can consist of the definitions of others.
+  const mayBeEmpty = unit.isRemoved || unit.isUnchanged || unit.owners !== undefined;
+  if (!emptiness || mayBeEmpty || allowedRemovals.length > 0) return { verdict: "passed" };
   // The steps of the rehearsal would suggest that something was checked.
   return { verdict: "none", reason: emptiness, steps: listSteps({ ...unit, rehearsal: undefined }, policy) };
 }
@@ -191,6 +204,9 @@ function report(
   const inventories = unit.rehearsal?.inventories;
   const rendered = {
     path: unit.path,
+    valuesFile: unit.valuesFile,
+    owners: unit.owners,
+    ...(unit.isUnchanged && { isUnchanged: true }),
     remark: unit.remark,
     steps: listSteps(unit, policy),
     objects: 0,
@@ -203,10 +219,7 @@ function report(
   };
   if (allowed.coversFolder(unit)) return { ...rendered, verdict: "passed" };
   const obstacle = reason ?? allowed.findAmbiguity(unit);
-  if (obstacle) {
-    const advice = reason && unit.deletedFolders ? `\n${allowed.adviseOnFolder(unit)}` : "";
-    return { ...rendered, verdict: "none", reason: obstacle + advice };
-  }
+  if (obstacle) return { ...rendered, verdict: "none", reason: obstacle };
   if (!revisions) return { ...rendered, ...decide(unit, rendered, policy) };
 
   const { current, rehearsal } = revisions;
@@ -218,9 +231,15 @@ function report(
     workloads: rehearsal.steps.at(-1)?.workloads ?? 0,
     findings,
     needs: withoutRepeats([...unit.needs, ...listClusterNeeds(revisions)]),
-    notChecked: [...unit.notChecked, ...listUnchecked(revisions, found, policy)],
+    notChecked: [...unit.notChecked, ...listUnchecked(unit, revisions, found, policy)],
     ...decide(unit, { ...rendered, findings }, policy),
   };
+}
+
+/** A deleted folder can be acknowledged without a verdict. */
+function withFolderAdvice(report: PathReport, unit: CheckedUnit, allowed: Allowances): PathReport {
+  if (!report.reason || !unit.deletedFolders || allowed.findAmbiguity(unit)) return report;
+  return { ...report, reason: `${report.reason}\n${allowed.adviseOnFolder(unit)}` };
 }
 
 /** Whether an upgrade was not rehearsed to its end, so that its removals are unknown. */
@@ -233,15 +252,16 @@ function isIncomplete({ unit: { findings, rehearsal }, reason }: Assessment): bo
 export function judge(units: readonly CheckedUnit[], policy: Policy): PathReport[] {
   const assessments = units.map((unit) => assess(unit, policy));
   const allowed = new Allowances(policy.allowances, assessments);
-  const reports = assessments.map((assessment) => report(assessment, allowed, policy));
+  const reports = assessments.map((each) => withFolderAdvice(report(each, allowed, policy), each.unit, allowed));
   if (assessments.some(isIncomplete)) return reports;
 
-  // These belong to no unit, so the first one carries them.
-  const [first, ...others] = reports;
+  // These belong to no unit, so the first one that is printed carries them.
+  const first = reports.find(({ isUnchanged }) => !isUnchanged) ?? reports[0];
   const unused = allowed.listUnused().map((message): FileFinding => {
     const finding = createFinding("UnusedAllowance", { kind: "", name: "" }, message, { file: first.path });
     return { ...finding, severity: "warning" };
   });
   const fails = unused.length > 0 && first.verdict === "passed" && policy.failsOn("UnusedAllowance");
-  return [{ ...first, findings: [...first.findings, ...unused], verdict: fails ? "failed" : first.verdict }, ...others];
+  const findings = [...first.findings, ...unused];
+  return reports.with(reports.indexOf(first), { ...first, findings, verdict: fails ? "failed" : first.verdict });
 }

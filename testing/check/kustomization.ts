@@ -27,20 +27,24 @@ interface KustomizationFile {
   readonly content: Record<string, unknown>;
 }
 
-async function readDocuments(tree: RevisionTree, file: string): Promise<unknown[]> {
-  const [content] = await tree.read([file]);
-  // kustomize itself reports a syntax error.
-  return Promise.all(splitDocuments(decodeText(content)).map(({ text }) => parseYaml(text).catch(() => undefined)));
+/** kustomize itself reports a syntax error. */
+export const parseDocuments = (content: Buffer): Promise<unknown[]> =>
+  Promise.all(splitDocuments(decodeText(content)).map(({ text }) => parseYaml(text).catch(() => undefined)));
+
+export const readDocuments = async (tree: RevisionTree, file: string): Promise<unknown[]> =>
+  parseDocuments((await tree.read([file]))[0]);
+
+export async function findKustomizationFile(tree: RevisionTree, folder: string): Promise<string | undefined> {
+  for (const file of KUSTOMIZATION_FILES.map((name) => path.join(folder, name)))
+    if ((await tree.typeOf(file)) === "file") return file;
+  return undefined;
 }
 
 export async function readKustomization(tree: RevisionTree, folder: string): Promise<KustomizationFile | undefined> {
-  for (const name of KUSTOMIZATION_FILES) {
-    const file = path.join(folder, name);
-    if ((await tree.typeOf(file)) !== "file") continue;
-    const [content] = await readDocuments(tree, file);
-    return { file, content: isRecord(content) ? content : {} };
-  }
-  return undefined;
+  const file = await findKustomizationFile(tree, folder);
+  if (!file) return undefined;
+  const [content] = await readDocuments(tree, file);
+  return { file, content: isRecord(content) ? content : {} };
 }
 
 /** Lists the paths in a kustomization or in a transformer's settings, each with its field. */
@@ -63,7 +67,7 @@ interface KustomizationRendering {
   readonly lender?: { readonly tree: RevisionTree; readonly path: string } | undefined;
 }
 
-const RENDER_YOURSELF = "Render it yourself, and pipe the result into mockube check -";
+const RENDER_YOURSELF = "Render it with a command of your own, which you pass to --render";
 
 export async function renderKustomization(
   tree: RevisionTree,

@@ -8,8 +8,9 @@ import { objectIdentity } from "../../cluster/manifests/order.js";
 import { type ScanProblem, scanManifests } from "../../cluster/manifests/scan.js";
 import { yamlToJson } from "../../server/codec/yaml.js";
 import { invalidManifest } from "./findings.js";
+import { ownerOf } from "./owners.js";
 import { shown } from "./trees.js";
-import { type DefinedObject, RenderError, type RenderNotes } from "./types.js";
+import { type DefinedObject, NoVerdictError, RenderError, type RenderNotes } from "./types.js";
 
 export const STAND_IN_VALUE = "stand-in";
 
@@ -48,6 +49,9 @@ const EXAMPLE_FILE = /(^|[._-])(example|sample|template|dist)[._-]/i;
 const looksLikeManifest = (text: string): boolean =>
   MANIFEST_KEYS.filter((key) => new RegExp(`(^|^[ \\t]*"|[{,]\\s*"?)${key}"?\\s*:`, "m").test(text)).length > 1;
 
+/** NUL bytes come from UTF-16, for which the reader has an error. */
+export const mayBeManifest = (content: Buffer): boolean => looksLikeManifest(decodeText(content).replaceAll("\0", ""));
+
 const isSettings = (value: unknown): boolean => isRecord(value) && SETTINGS_GROUP.test(String(value.apiVersion));
 
 /** Returns an error that kubectl would have too, or else what was left out, if anything. */
@@ -68,7 +72,7 @@ function classifyProblem({ type, error, value, fieldPath = "" }: ScanProblem, fi
 
 /** Returns undefined for a file that is no manifest. One that only has the wrong encoding gets an error. */
 function decodeManifest(file: string, content: Buffer): string | undefined {
-  if (!looksLikeManifest(decodeText(content).replaceAll("\0", ""))) return undefined;
+  if (!mayBeManifest(content)) return undefined;
   try {
     return textOfFile(content, file);
   } catch (error) {
@@ -104,7 +108,24 @@ async function readManifestFile(file: string, content: Buffer, notes: RenderNote
   return defined;
 }
 
-/** A folder can have alternatives for one object, such as one for each stage. The first is checked. */
+/** What a renderer has printed by mistake could hide objects, which would then seem to be removed or absent. */
+export async function readCommandOutput(output: Buffer, file: string, notes: RenderNotes): Promise<DefinedObject[]> {
+  const { objects, problems } = await scanManifests(decodeText(output), file);
+  // The problem's own words could quote a Secret.
+  const problem = problems.find(({ type, value }) => type !== "duplicate-keys" && !isSettings(value));
+  if (problem || objects.length === 0)
+    throw new NoVerdictError(
+      `the output of --render has ${problem ? `something else than manifests at line ${problem.line}` : "no objects"}\nThe command must print only YAML or JSON objects, and its messages on standard error`,
+    );
+  const manifests = objects.filter(({ object }) => !isSettings(object));
+  if (manifests.length < objects.length) notes.notChecked.push({ what: "the settings of a tool", file });
+  return manifests.map(({ object }) => ({ object: object as DefinedObject["object"], file }));
+}
+
+/**
+ * A folder can have alternatives for one object, such as one for each stage. The first is checked. Objects that Flux or
+ * Argo CD has rendered are all kept, because their applications decide whether they are the same.
+ */
 export async function readManifestFiles(
   files: readonly (readonly [file: string, content: Buffer])[],
   namespace: string,
@@ -114,7 +135,8 @@ export async function readManifestFiles(
   for (const [file, content] of files) {
     for (const item of await readManifestFile(file === "-" ? file : shown(file), content, notes)) {
       const { kind, metadata } = item.object;
-      const identity = metadata.name ? objectIdentity(item.object, metadata.namespace ?? namespace) : item;
+      const isComparable = metadata.name && !ownerOf(item.object);
+      const identity = isComparable ? objectIdentity(item.object, metadata.namespace ?? namespace) : item;
       const first = byIdentity.getOrInsert(identity, item);
       if (first.file === item.file) byIdentity.set(identity, item);
       else notes.notChecked.push({ what: `a second definition of ${kind} ${metadata.name}`, file: item.file });

@@ -1,6 +1,6 @@
 /** Formats the reports of paths for a pull request. A stranger's text appears only in code blocks. Pure. */
 import { shorten } from "../../api/machinery/shorten.js";
-import { formatPathReport, formatTotal, type ReportStyle, VERDICT_ORDER } from "./format.js";
+import { formatPathReport, formatSkipped, formatTotal, isPrinted, type ReportStyle, VERDICT_ORDER } from "./format.js";
 import type { PathReport } from "./record.js";
 
 /** GitHub accepts a comment of 65,536 characters. */
@@ -20,8 +20,9 @@ export function formatMarkdown(reports: readonly PathReport[], style: Omit<Repor
   const parts = [`### ${formatTotal(reports, style)}`];
   const rankOf = ({ verdict }: PathReport): number => VERDICT_ORDER.indexOf(verdict);
   let room = MAX_LENGTH;
-  for (const report of reports.toSorted((a, b) => rankOf(a) - rankOf(b))) {
-    const lines = formatPathReport(report, style).map((line) => shorten(line, MAX_LINE_LENGTH));
+  const sorted = reports.filter(isPrinted).sort((a, b) => rankOf(a) - rankOf(b));
+  for (const whole of [formatSkipped(reports, style), ...sorted.map((report) => formatPathReport(report, style))]) {
+    const lines = whole.map((line) => shorten(line, MAX_LINE_LENGTH));
     const kept: string[] = [];
     for (const line of lines) {
       if (room < line.length) break;

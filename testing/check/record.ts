@@ -1,10 +1,10 @@
 /** What a rehearsal records, and the report that the judge makes of it. */
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { DatabaseRelease } from "../../simulation/images/data-formats.js";
-import type { DefinedObject, FileFinding, NamedNeed, RenderNotes } from "./types.js";
+import type { DefinedObject, FileFinding, NamedNeed, RenderedUnit, RenderNotes } from "./types.js";
 
 export type Step =
-  | { readonly type: "install" | "upgrade" | "uninstall" | "restart" | "test" }
+  | { readonly type: "install" | "upgrade" | "uninstall" | "sync" | "restart" | "test" }
   | { readonly type: "self-upgrade"; readonly version: string; readonly appVersion?: string | undefined };
 
 /** A finding as the rehearsal has seen it. The judge decides by the fields, and never by the finding's words. */
@@ -115,6 +115,8 @@ export interface ChangedSecret {
 
 /** What only an upgrade has. */
 export interface UpgradeFacts {
+  /** What was deleted first, so that it is created again. */
+  readonly replaced?: readonly NamedObject[];
   readonly availability?: Availability;
   /** Recorded for the upgrade from the old revision. */
   readonly staleVariables?: readonly StaleVariables[];
@@ -200,8 +202,6 @@ export interface UpgradeChange extends NamedObject {
 export interface Rehearsal {
   /** The installation of the old revision, with its tests. */
   readonly baseline?: StepOutcome | undefined;
-  /** What was deleted before the upgrade, so that it is created again. */
-  readonly replaced: readonly NamedObject[];
   /** Empty if the old revision was refused. Nothing follows a step that was refused. */
   readonly steps: readonly StepRecord[];
   /** From before and after the upgrade, unless that was refused. */
@@ -211,8 +211,7 @@ export interface Rehearsal {
 }
 
 /** The result of the third step. */
-export interface PathReport extends RenderNotes {
-  readonly path: string;
+export interface PathReport extends RenderNotes, Pick<RenderedUnit, "path" | "valuesFile" | "owners" | "isUnchanged"> {
   /** What was done, such as `upgraded`. */
   readonly steps: readonly string[];
   readonly objects: number;

@@ -15,10 +15,11 @@ import { AvailabilityWatch } from "./availability.js";
 import { raiseVersion } from "./chart.js";
 import { listChangedSecrets, listLiveSecrets } from "./configuration.js";
 import { createFinding } from "./findings.js";
-import { type Installer, install, listReplaced, runHelm, uninstall } from "./install.js";
-import { isCustom, listForeignObjects, nameOf } from "./needs.js";
+import { deleteReplaced, type Installer, install, runHelm, uninstall } from "./install.js";
+import { isCustom, listForeignObjects } from "./needs.js";
 import { planNodePools } from "./nodes.js";
 import { Observer } from "./observer.js";
+import type { RevisionChange } from "./pruning.js";
 import type { Rehearsal, Step, StepOutcome, StepRecord } from "./record.js";
 import { StandIns } from "./stand-ins.js";
 import { describeStep } from "./steps.js";
@@ -96,11 +97,11 @@ async function installOld({ installer, observer }: Stage, old: RenderedRevision)
 
 type RehearsedSteps = Pick<Rehearsal, "steps" | "inventories">;
 
-async function runUninstall({ installer, observer, onStep }: Stage, old: RenderedRevision): Promise<RehearsedSteps> {
+async function runUninstall({ installer, observer, onStep }: Stage, change: RevisionChange): Promise<RehearsedSteps> {
   const step = { type: "uninstall" } as const;
   onStep(describeStep(step));
   const before = await observer.takeInventory(installer.cluster);
-  const outcome = await observer.observe(installer.cluster, await uninstall(installer, old));
+  const outcome = await observer.observe(installer.cluster, await uninstall(installer, change));
   if (outcome.refusals.length > 0) return { steps: [{ step, ...outcome, unmetNeeds: [] }] };
   const after = await observer.takeInventory(installer.cluster);
   // What has stayed behind is no application any more, so only the inventories say anything about it.
@@ -120,9 +121,10 @@ async function runStep(
 async function runUpgrade(stage: Stage, current: RenderedRevision, old: RenderedRevision): Promise<StepRecord> {
   const { installer, observer } = stage;
   using watch = new AvailabilityWatch(installer.cluster.informers);
+  const replaced = await deleteReplaced(installer, { old, current });
   const record = await runStep(stage, { type: "upgrade" }, () => install(installer, current, old));
   const staleVariables = await observer.listStaleVariables(installer.cluster);
-  return { ...record, availability: watch.read(), staleVariables };
+  return { ...record, replaced, availability: watch.read(), staleVariables };
 }
 
 async function runSelfUpgrade(stage: Stage, current: RenderedRevision, chart: RenderedChart): Promise<StepRecord> {
@@ -134,6 +136,16 @@ async function runSelfUpgrade(stage: Stage, current: RenderedRevision, chart: Re
   using watch = new AvailabilityWatch(informers);
   const record = await runStep(stage, { type: "self-upgrade", version, appVersion }, () => install(installer, current));
   return { ...record, availability: watch.read(), changedSecrets: listChangedSecrets(informers, secrets, current) };
+}
+
+/** Argo CD renders a chart anew for each sync. */
+async function runSync(stage: Stage, old: RenderedRevision, current: RenderedRevision): Promise<StepRecord> {
+  const { installer } = stage;
+  const { informers } = installer.cluster;
+  const secrets = listLiveSecrets(informers);
+  await deleteReplaced(installer, { old, current });
+  const record = await runStep(stage, { type: "sync" }, () => install(installer, current, old));
+  return { ...record, changedSecrets: listChangedSecrets(informers, secrets, old) };
 }
 
 async function runSteps(
@@ -152,7 +164,9 @@ async function runSteps(
   const inventories =
     before && canGoOn() ? { before, after: await observer.takeInventory(installer.cluster) } : undefined;
   if (canGoOn() && current.chart) steps.push(await runSelfUpgrade(stage, current, current.chart));
-  if (canGoOn() && (old || current.chart))
+  if (canGoOn() && current.repeated)
+    steps.push(await runSync(stage, current, { ...current, objects: current.repeated }));
+  if (canGoOn() && (old || current.chart || current.repeated))
     steps.push(await runStep(stage, { type: "restart" }, () => restartPods(installer.cluster)));
   if (canGoOn() && hasTests(current))
     steps.push(await runStep(stage, { type: "test" }, () => runTests(installer, current)));
@@ -161,13 +175,7 @@ async function runSteps(
 
 export async function rehearse(
   { scratch, options }: PathRun,
-  {
-    path,
-    current,
-    old,
-    deletedFolders,
-    movedObjects = new Map(),
-  }: RenderedUnit & { readonly current: RenderedRevision },
+  { path, current, old, isRemoved, movedObjects = new Map() }: RenderedUnit & { readonly current: RenderedRevision },
 ): Promise<Rehearsal> {
   const revisions = old ? [current, old] : [current];
   const standIns = new StandIns();
@@ -185,12 +193,11 @@ export async function rehearse(
   };
   if (old) stage.onStep(`installing ${options.against}`);
   const baseline = old && (await installOld(stage, old));
-  if (baseline?.refusals.length) return { baseline, steps: [], replaced: [], withoutSchema: [] };
-  const progress = old && deletedFolders ? await runUninstall(stage, old) : await runSteps(stage, current, old);
+  if (baseline?.refusals.length) return { baseline, steps: [], withoutSchema: [] };
+  const progress = old && isRemoved ? await runUninstall(stage, { old, current }) : await runSteps(stage, current, old);
   return {
     ...progress,
     baseline,
-    replaced: old ? listReplaced(current, old).map((item) => nameOf(item, old)) : [],
     withoutSchema: current.objects.filter((item) => isCustom(item) && standIns.hasCrdFor(item)),
   };
 }

@@ -16,10 +16,16 @@ const DELETIONS: Readonly<Record<string, string>> = {
   PersistentVolume: "the upgrade deletes this PersistentVolume",
 };
 
-const isWarning = ({ harm }: Removal): boolean => harm === "protected" || harm === "moved";
+const CONDITIONS = {
+  manual: "Argo CD deletes it only when a person asks it to prune, or confirms the deletion",
+  race: "its owner changes, and the old one deletes it unless the new one has taken it over by then",
+};
+
+const isWarning = ({ harm, condition }: Removal): boolean =>
+  harm === "protected" || harm === "moved" || condition === "manual";
 
 function describe(group: readonly Removal[]): [FindingCode, string] {
-  const [{ harm, object, movedTo }] = group;
+  const [{ harm, object, movedTo, condition }] = group;
   const data = `the data on claim ${formatList(group.map((removal) => removal.object.name))}`;
   if (harm === "deleted") return ["DeletedObject", DELETIONS[object.kind]];
   if (harm === "moved")
@@ -27,6 +33,7 @@ function describe(group: readonly Removal[]): [FindingCode, string] {
       "MovedObject",
       `it has moved to ${movedTo}. If this path is pruned before that one is applied, it is deleted`,
     ];
+  if (harm === "erased" && condition) return ["ErasedClaim", `${data} can be erased`];
   if (harm === "erased") return ["ErasedClaim", `${data} is erased, because the upgrade deletes the claim`];
   if (harm === "released")
     return ["StrandedClaim", `${data} is left behind: the upgrade deletes the claim, and its volume is retained`];
@@ -51,6 +58,7 @@ function describeRemovals({ old, path }: RenderedUnit, removals: readonly Remova
     const object = first.template?.set ?? first.object;
     const users = first.template ? [] : (first.users ?? []);
     const facts = users.length > 0 ? [`before: ${formatList(users.map(formatObject))} used it`] : [];
+    if (first.condition) facts.unshift(CONDITIONS[first.condition]);
     // The line of the old definition says nothing about the new file.
     const place = { file: definitions?.get(keyOfObject(object))?.file ?? path };
     const finding = createFinding(code, object, [cause, ...facts].join("\n"), place);
@@ -78,12 +86,13 @@ export function reportRemovals(
     return removal !== undefined && !allowed.covers(removal) && !isWarning(removal);
   }
 
-  // An error of the diagnosis has more evidence than the ledger, so it stands for the removal. Anything milder gives way.
+  // An error of the diagnosis has more evidence than the ledger, so it stands for the removal. Anything milder gives way,
+  // and so does an error that would state as certain what has a condition.
   const findings: FileFinding[] = [];
   for (const observation of observed) {
     const { finding, claims = [] } = observation;
     const about = claims.flatMap((claim) => byKey.get(keyOfObject(claim)) ?? []);
-    const open = about.filter((removal) => !allowed.covers(removal) && !isWarning(removal));
+    const open = about.filter((removal) => !allowed.covers(removal) && !isWarning(removal) && !removal.condition);
     if (isRepetition(observation, open)) continue;
     const isLoss = LOSS_CODES.has(finding.code);
     const isAccountedFor = (isLoss || finding.isAboutFiles) && claims.length > 0 && about.length === claims.length;

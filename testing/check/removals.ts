@@ -5,6 +5,7 @@ import { keyOfObject } from "../../diagnosis/findings/finding.js";
 import type { RehearsedRevisions } from "./judge-findings.js";
 import { compileLedger, createHeirFinder, type LedgerEntry } from "./ledger.js";
 import { indexOf, isCustom, mentions, nameOf } from "./needs.js";
+import { type PlannedObject, planUpgrade } from "./plan.js";
 import type { ClaimUser, Inventory, ObservedFinding, StockedClaim, StockedObject } from "./record.js";
 import type { RenderedRevision } from "./types.js";
 
@@ -24,6 +25,8 @@ export interface Removal {
   /** The workloads that used the claim. */
   readonly users?: readonly NamedObject[];
   readonly movedTo?: string;
+  /** Set if it happens only once a person asks Argo CD for it, or only if the old owner is faster than the new one. */
+  readonly condition?: "manual" | "race" | undefined;
 }
 
 interface LedgerContext {
@@ -140,13 +143,31 @@ function judgeLedger(
   return compileLedger(before, after).flatMap((entry) => judgeEntry(entry) ?? []);
 }
 
+/** A claim can go with its own definition, with its StatefulSet, its namespace or its workloads. */
+function findCondition(
+  { object, template, users = [] }: Removal,
+  plan: ReadonlyMap<string, PlannedObject>,
+): Removal["condition"] {
+  const namespace = { kind: "Namespace", name: object.namespace ?? "" };
+  const related = [object, namespace, ...(template ? [template.set] : []), ...users];
+  const planned = related.flatMap((each) => plan.get(keyOfObject(each)) ?? []);
+  const causes = planned.filter(({ action }) => action === "prune" || action === "recreate");
+  if (causes.length === 0) return undefined;
+  if (causes.every(({ isManual }) => isManual)) return "manual";
+  return causes.every(({ isManual, isRace }) => isManual || isRace) ? "race" : undefined;
+}
+
 /** Has each object once. It includes the claims of the diagnosis's errors, so that those can be acknowledged too. */
 export function listRemovals(
   revisions: RehearsedRevisions,
   observed: readonly ObservedFinding[],
   movedObjects: ReadonlyMap<string, string> = new Map(),
 ): Removal[] {
-  const removals = new Map(judgeLedger(revisions, movedObjects).map((each) => [keyOfObject(each.object), each]));
+  const { old, current } = revisions;
+  const plan = old ? planUpgrade({ old, current }) : new Map();
+  const removals = new Map<string, Removal>();
+  for (const removal of judgeLedger(revisions, movedObjects))
+    removals.set(keyOfObject(removal.object), { ...removal, condition: findCondition(removal, plan) });
   const losses = observed.filter(({ finding }) => finding.severity === "error" && LOSS_CODES.has(finding.code));
   for (const object of losses.flatMap(({ claims = [] }) => claims)) {
     const key = keyOfObject(object);

@@ -5,6 +5,7 @@ const NAMES = {
   install: "installed",
   upgrade: "upgraded",
   uninstall: "removed it",
+  sync: "synced it again",
   restart: "restarted the pods",
   test: "ran the Helm tests",
 };

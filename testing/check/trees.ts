@@ -21,6 +21,8 @@ export interface TreeReader {
   read(files: readonly string[]): Promise<Buffer[]>;
   /** A commit and an archive lack this. */
   placeOnDisk?(file: string): string;
+  /** Only a commit has this. */
+  objectIdOf?(file: string): string | undefined;
 }
 
 /** Linux has the same limit. */
@@ -71,7 +73,7 @@ export class RevisionTree {
 
   constructor(
     private readonly reader: TreeReader,
-    private readonly boundary: string,
+    readonly boundary: string,
   ) {}
 
   /** Returns the path without links. */
@@ -94,11 +96,14 @@ export class RevisionTree {
 
   placeOnDisk = (file: string): string | undefined => this.reader.placeOnDisk?.(file);
 
-  /** Outside a repository, no boundary is known, so a base such as `../base` may be anywhere. */
-  async contains(file: string): Promise<boolean> {
-    const isAllowed = isBelow(file, this.boundary) || findRepository(this.boundary) === undefined;
-    return isAllowed && (await this.typeOf(file)) !== undefined;
+  async objectIdOf(file: string): Promise<string | undefined> {
+    return this.reader.objectIdOf?.((await this.resolve(file)) ?? file);
   }
+
+  /** Outside a repository, no boundary is known, so a base such as `../base` may be anywhere. */
+  mayRead = (file: string): boolean => isBelow(file, this.boundary) || findRepository(this.boundary) === undefined;
+
+  contains = async (file: string): Promise<boolean> => this.mayRead(file) && (await this.typeOf(file)) !== undefined;
 
   /** Lists the files at or below a path. It skips the files and folders that `isLeftOut` selects. */
   async listFiles(root: string, isLeftOut: FileFilter = () => false, maxFiles = MAX_FILES): Promise<string[]> {

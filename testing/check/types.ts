@@ -33,6 +33,8 @@ export interface PathCheckOptions {
   /** Whether a warning fails the check. */
   failsOn(code: string): boolean;
   onProgress(step: string): void;
+  /** Called for each of several rehearsals. */
+  onRehearsed?(line: string): void;
 }
 
 /** One run of the command. */
@@ -40,6 +42,7 @@ export interface PathRun {
   /** The temporary folder. */
   readonly scratch: string;
   readonly options: PathCheckOptions;
+  readonly isAgainstRecording?: boolean;
 }
 
 /** What gets a cluster of its own. Paths are absolute. */
@@ -67,12 +70,28 @@ export interface RenderedChart {
   readonly apiVersions?: readonly string[];
 }
 
+/** The HelmRelease or Kustomization of Flux, or the Application of Argo CD, that deploys an object. */
+export interface Owner extends NamedObject {
+  readonly kind: "HelmRelease" | "Kustomization" | "Application";
+}
+
+/** What one revision has of an owner. */
+export interface Application {
+  readonly owner: Owner;
+  readonly definition?: DefinedObject | undefined;
+  readonly objects: readonly DefinedObject[];
+}
+
 /** One version of a unit. */
 export interface RenderedRevision {
   readonly objects: readonly DefinedObject[];
   /** For the objects that name none. */
   readonly namespace: string;
-  readonly chart?: RenderedChart;
+  readonly chart?: RenderedChart | undefined;
+  /** With `--as argocd`, a second rendering of the chart, which is what the next sync applies. */
+  readonly repeated?: readonly DefinedObject[] | undefined;
+  /** Those of the whole input by their keys, also if this revision has only some of its objects. */
+  readonly applications?: ReadonlyMap<string, Application>;
 }
 
 export interface FileFinding extends Finding {
@@ -123,7 +142,18 @@ export interface RenderedUnit extends RenderNotes {
   readonly formerPath?: string | undefined;
   /** What the reader of the verdict must know about the old revision. */
   readonly remark?: string | undefined;
-  /** Set if only the old revision has the unit. It lists the absolute paths of the unit and of its deleted ancestors. */
+  /** The file of the chart's folder `ci` that it is rendered with, and whether the old revision has that too. */
+  readonly valuesFile?: string | undefined;
+  readonly hadValuesFile?: boolean;
+  /** Set if it is a part of what the path renders. It is empty for the objects that have no owner. */
+  readonly owners?: readonly Owner[] | undefined;
+  /** Set if it is rehearsed even without a change. */
+  readonly isRequired?: boolean | undefined;
+  /** Set if it is only counted. */
+  readonly isUnchanged?: boolean;
+  /** Set if only the old revision has the unit. */
+  readonly isRemoved?: boolean;
+  /** The absolute paths of a unit that is removed, and of its deleted ancestors. */
   readonly deletedFolders?: readonly string[];
   /** Maps the keys of the objects that another unit has taken over to that unit's path. */
   readonly movedObjects?: ReadonlyMap<string, string>;
@@ -132,7 +162,9 @@ export interface RenderedUnit extends RenderNotes {
   /** Undefined without `against`, and if the unit is new. */
   readonly old?: RenderedRevision | undefined;
   /** Why there is no verdict, and what to do. */
-  readonly reason?: string;
+  readonly reason?: string | undefined;
+  /** The same, unless the rehearsal finds an error. */
+  readonly reservation?: string | undefined;
 }
 
 /** Says what is missing for a verdict, and what to do. */

@@ -55,5 +55,5 @@ export const upgraded = (steps: readonly StepRecord[], baseline = outcome()): Ch
   notChecked: [],
   current: revision(deployment()),
   old: revision(deployment()),
-  rehearsal: { baseline, steps, replaced: [], withoutSchema: [] },
+  rehearsal: { baseline, steps, withoutSchema: [] },
 });

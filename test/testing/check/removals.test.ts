@@ -60,7 +60,7 @@ function change(
     ...upgraded(steps),
     repository: ROOT,
     old: revision(deployment(), manifest("v1", "PersistentVolume", "archive")),
-    rehearsal: { baseline: outcome(), steps, replaced: [], withoutSchema: [], inventories },
+    rehearsal: { baseline: outcome(), steps, withoutSchema: [], inventories },
     ...rest,
   };
 }

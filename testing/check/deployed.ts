@@ -1,0 +1,68 @@
+/** Reduces rendered manifests to what Flux or Argo CD would apply. Pure. */
+import { isDeepStrictEqual } from "node:util";
+import { formatTarget, keyOfObject } from "../../diagnosis/findings/finding.js";
+import { indexOf, nameOf } from "./needs.js";
+import { listApplications, ownerOf, trackWithArgoCd, withOwnersNamespaces, withoutOwnerMarks } from "./owners.js";
+import { hasFluxOption, hookTimeOf } from "./protection.js";
+import { type DefinedObject, NoVerdictError, type RenderedRevision } from "./types.js";
+
+const mayBeOfKustomization = ({ object }: DefinedObject): boolean =>
+  (ownerOf(object)?.kind ?? "Kustomization") === "Kustomization";
+
+const isIgnored = (item: DefinedObject): boolean =>
+  mayBeOfKustomization(item) &&
+  (hasFluxOption(item.object, "ssa", "ignore") || hasFluxOption(item.object, "reconcile", "disabled"));
+
+const isOnlyCreated = (item: DefinedObject): boolean =>
+  mayBeOfKustomization(item) && hasFluxOption(item.object, "ssa", "ifnotpresent");
+
+/** Several owners can have the same object, such as a Namespace. It counts for the first. */
+function withoutDuplicates(revision: RenderedRevision, name: string): DefinedObject[] {
+  const firsts = new Map<unknown, DefinedObject>();
+  for (const item of revision.objects) {
+    const object = nameOf(item, revision);
+    const identity = item.object.metadata.name
+      ? `${item.object.apiVersion.replace(/[^/]*$/, "")}${keyOfObject(object)}`
+      : item;
+    const first = firsts.getOrInsert(identity, item);
+    const [a, b] = first === item ? [] : [first, item].map(withoutOwnerMarks);
+    if (
+      a &&
+      b &&
+      !isDeepStrictEqual(
+        { ...a, metadata: { ...a.metadata, ...object } },
+        { ...b, metadata: { ...b.metadata, ...object } },
+      )
+    )
+      throw new NoVerdictError(
+        `${name} has two different versions of ${formatTarget(object)}\nRender one cluster at a time`,
+      );
+  }
+  return [...firsts.values()];
+}
+
+/** `application` names the Application of `--as argocd`. `name` describes the revision in an error. */
+export function asDeployed(revision: RenderedRevision, name: string, application?: string): RenderedRevision {
+  if (revision.chart && !application) return { ...revision, applications: listApplications(revision.objects) };
+  const { namespace } = revision;
+  function select(all: readonly DefinedObject[]): DefinedObject[] {
+    const marked = application ? all.map((item) => trackWithArgoCd(item, application, namespace)) : all;
+    const applied = marked.filter(({ object }) => hookTimeOf(object) !== "never");
+    return withoutDuplicates({ namespace, objects: withOwnersNamespaces(applied) }, name);
+  }
+  const objects = select(revision.objects);
+  const repeated = revision.repeated && select(revision.repeated);
+  return { namespace, objects, repeated, applications: listApplications(objects) };
+}
+
+/** An object that Flux does not update keeps its old version, or is absent. */
+export function withoutSkippedUpdates(revision: RenderedRevision, old?: RenderedRevision): RenderedRevision {
+  if (revision.chart) return revision;
+  const former = old && indexOf(old);
+  const objects = revision.objects.flatMap((item) => {
+    if (!isIgnored(item) && !isOnlyCreated(item)) return item;
+    const existing = former?.get(keyOfObject(nameOf(item, revision)));
+    return existing ?? (isIgnored(item) ? [] : item);
+  });
+  return { ...revision, objects };
+}
