@@ -1,7 +1,7 @@
 /** Reduces rendered manifests to what Flux or Argo CD would apply. Pure. */
 import { isDeepStrictEqual } from "node:util";
 import { formatTarget, keyOfObject } from "../../diagnosis/findings/finding.js";
-import { indexOf, nameOf } from "./needs.js";
+import { indexOf, nameOf, typeOf } from "./needs.js";
 import { listApplications, ownerOf, trackWithArgoCd, withOwnersNamespaces, withoutOwnerMarks } from "./owners.js";
 import { hasFluxOption, hookTimeOf } from "./protection.js";
 import { type DefinedObject, NoVerdictError, type RenderedRevision } from "./types.js";
@@ -16,27 +16,27 @@ const isIgnored = (item: DefinedObject): boolean =>
 const isOnlyCreated = (item: DefinedObject): boolean =>
   mayBeOfKustomization(item) && hasFluxOption(item.object, "ssa", "ifnotpresent");
 
+export const isSkippedHook = ({ object }: DefinedObject): boolean => hookTimeOf(object) === "never";
+
+/** A renderer may have written the namespace in only one of them. */
+function isSameObject(a: DefinedObject, b: DefinedObject): boolean {
+  const [first, second] = [a, b]
+    .map(withoutOwnerMarks)
+    .map((object) => ({ ...object, metadata: { ...object.metadata, namespace: "" } }));
+  return isDeepStrictEqual(first, second);
+}
+
 /** Several owners can have the same object, such as a Namespace. It counts for the first. */
 function withoutDuplicates(revision: RenderedRevision, name: string): DefinedObject[] {
   const firsts = new Map<unknown, DefinedObject>();
   for (const item of revision.objects) {
     const object = nameOf(item, revision);
-    const identity = item.object.metadata.name
-      ? `${item.object.apiVersion.replace(/[^/]*$/, "")}${keyOfObject(object)}`
-      : item;
+    const identity = item.object.metadata.name ? `${typeOf(item)} ${keyOfObject(object)}` : item;
     const first = firsts.getOrInsert(identity, item);
-    const [a, b] = first === item ? [] : [first, item].map(withoutOwnerMarks);
-    if (
-      a &&
-      b &&
-      !isDeepStrictEqual(
-        { ...a, metadata: { ...a.metadata, ...object } },
-        { ...b, metadata: { ...b.metadata, ...object } },
-      )
-    )
-      throw new NoVerdictError(
-        `${name} has two different versions of ${formatTarget(object)}\nRender one cluster at a time`,
-      );
+    if (first === item || isSameObject(first, item)) continue;
+    throw new NoVerdictError(
+      `${name} has two different versions of ${formatTarget(object)}\nRender one cluster at a time`,
+    );
   }
   return [...firsts.values()];
 }
@@ -47,7 +47,7 @@ export function asDeployed(revision: RenderedRevision, name: string, application
   const { namespace } = revision;
   function select(all: readonly DefinedObject[]): DefinedObject[] {
     const marked = application ? all.map((item) => trackWithArgoCd(item, application, namespace)) : all;
-    const applied = marked.filter(({ object }) => hookTimeOf(object) !== "never");
+    const applied = marked.filter((item) => !isSkippedHook(item));
     return withoutDuplicates({ namespace, objects: withOwnersNamespaces(applied) }, name);
   }
   const objects = select(revision.objects);

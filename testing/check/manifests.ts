@@ -182,5 +182,6 @@ export function fillInValues(item: DefinedObject, notes: RenderNotes): DefinedOb
     hasInventedValues = true;
     notes.needs.push({ kind: "Variable", name, file });
   });
-  return { ...item, object: object as DefinedObject["object"], hasInventedValues };
+  const original = hasInventedValues ? item.object : undefined;
+  return { ...item, object: object as DefinedObject["object"], hasInventedValues, original };
 }

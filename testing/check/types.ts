@@ -59,6 +59,8 @@ export interface DefinedObject {
   readonly line?: number | undefined;
   /** Set if mockube has replaced an encrypted value or a variable. */
   readonly hasInventedValues?: boolean;
+  /** The object before that. */
+  readonly original?: DefinedObject["object"] | undefined;
 }
 
 export interface RenderedChart {

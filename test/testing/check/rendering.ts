@@ -17,7 +17,7 @@ export const OPTIONS: PathCheckOptions = {
 export const namesIn = (revision: RenderedRevision | undefined) =>
   revision?.objects.map(({ object }) => object.metadata.name).join();
 
-export async function render(
+export async function renderAll(
   { folder, temporary }: Pick<ReturnType<typeof createProject>, "folder" | "temporary">,
   given: string,
   against?: string,
@@ -27,6 +27,11 @@ export async function render(
   const options = { ...OPTIONS, against, ...rest };
   process.chdir(folder);
   const { units } = await renderPath({ scratch: temporary, options }, given).finally(() => process.chdir(previous));
+  return units;
+}
+
+export async function render(...args: Parameters<typeof renderAll>) {
+  const units = await renderAll(...args);
   expect(units).toHaveLength(1);
   return units[0];
 }
