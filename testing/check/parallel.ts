@@ -1,6 +1,9 @@
 import { availableParallelism } from "node:os";
 import { forEachConcurrently } from "../../api/machinery/concurrently.js";
 
+/** The clusters of rehearsals share one thread, so more at a time would only take memory. */
+const MAX_TASKS = 8;
+
 /** Works on as many items at a time as the machine has cores. After an error, it waits for those that have begun. */
 export async function mapInParallel<T, R>(items: readonly T[], action: (item: T) => Promise<R>): Promise<R[]> {
   const results: R[] = [];
@@ -13,7 +16,7 @@ export async function mapInParallel<T, R>(items: readonly T[], action: (item: T)
       errors.push(error);
     }
   }
-  await forEachConcurrently([...items.entries()], work, availableParallelism());
+  await forEachConcurrently([...items.entries()], work, Math.min(availableParallelism(), MAX_TASKS));
   if (errors.length > 0) throw errors[0];
   return results;
 }
