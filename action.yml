@@ -22,7 +22,8 @@ inputs:
   check:
     description: >-
       Arguments of `mockube check`, such as `chart --against HEAD^`. The step fails unless the check passes. Quotes group words,
-      and nothing is expanded.
+      and nothing is expanded, as in `charts --against HEAD^ --prepare 'helm dependency build'`. A quoted word must fit on one
+      line. `--prepare` and `--render` run the pull request's code, so never use them with `pull_request_target` or with secrets.
     default: ""
 
 outputs:

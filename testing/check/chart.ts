@@ -80,17 +80,24 @@ async function valuesFlags(
   return flags;
 }
 
-async function explainFailure(error: string, source: string, { target, successor }: ChartRendering): Promise<Error> {
+async function explainFailure(error: string, source: string, rendering: ChartRendering): Promise<Error> {
+  const { target, successor, options } = rendering;
   const message = error
     .replace(/^Error: /, "")
     .replace(/\s*Use --debug.*/s, "")
     .replaceAll(target, shown(source));
-  if (/missing in charts\//.test(message))
+  if (/missing in charts\//.test(message)) {
+    const flag = commandLine("--prepare", "helm dependency build");
+    if (options.prepare !== undefined)
+      return new NoVerdictError(
+        `dependencies are missing after --prepare (${message})\nLet it download them, as ${flag} does`,
+      );
     return new NoVerdictError(
       successor
-        ? `its dependencies differ from the new ones, and are not committed (${message}). Check it out in another folder, run helm dependency build there, and pass that folder to --against`
-        : `dependencies are missing (${message}). Download them: ${commandLine("helm", "dependency", "build", shown(source))}`,
+        ? `its dependencies differ from the new ones, and are not committed (${message})\nTo download them for each revision, pass ${flag}`
+        : `dependencies are missing (${message})\nPass ${flag}, or download them: ${commandLine("helm", "dependency", "build", shown(source))}`,
     );
+  }
   if (/not valid against metaschema/.test(message))
     return new RenderError(`helm: ${message}`, shown(path.join(source, "values.schema.json")));
   if (/execution error at|don't meet the specifications/.test(message))

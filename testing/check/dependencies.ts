@@ -33,6 +33,7 @@ const listVendored = (folder: string, name: string): string[] =>
 async function removeLeftovers({ tree, scratch, notes }: ChartCopying, source: string, target: string, name: string) {
   for (const entry of listVendored(target, name).filter(isArchiveName)) {
     const file = path.join(source, "charts", entry);
+    if (tree.isPrepared(file)) continue;
     const place = tree.placeOnDisk(file);
     if (place && (await isUntracked(scratch, place))) await rm(path.join(target, "charts", entry));
     else notes.notChecked.push({ what: "the source of a local dependency that is packed", file: shown(file) });

@@ -4,15 +4,17 @@ import path from "node:path";
 import { CHECK_OUT_ELSEWHERE, restoreFiltered } from "./git-filters.js";
 import { assertFileSize } from "./limits.js";
 import { runProgram } from "./programs.js";
-import { type EntryType, findRepository, isBelow, shown, type TreeReader } from "./trees.js";
+import { type CommitReader, type EntryType, findRepository, isBelow, shown, type TreeReader } from "./trees.js";
 import { NoVerdictError } from "./types.js";
 
 const MODES: Readonly<Record<string, EntryType>> = { "040000": "folder", "160000": "folder", "120000": "link" };
 const SUBMODULE_MODE = "160000";
+const EXECUTABLE_MODE = "100755";
 
 interface CommitEntry {
   readonly type: EntryType;
   readonly id: string;
+  readonly mode?: string;
   /** The repository or submodule that has the object. */
   readonly owner: Repository;
 }
@@ -74,13 +76,13 @@ export class Repository {
   }
 
   /** `names` are for errors. */
-  async readBlobs(ids: readonly string[], names: readonly string[]): Promise<Buffer[]> {
+  async readBlobs(ids: readonly string[], names: readonly string[], checkSize = assertFileSize): Promise<Buffer[]> {
     const input = ids.map((id) => `${id}\n`).join("");
     const listing = await this.run(["cat-file", "--batch-check=%(objectsize)"], input);
     const lines = listing.output.toString().split("\n");
     const sizes = names.map((name, i) => {
       if (!/^\d+$/.test(lines[i])) throw missingObjectError(name);
-      assertFileSize(name, Number(lines[i]));
+      checkSize(name, Number(lines[i]));
       return Number(lines[i]);
     });
     const { output } = await this.run(["cat-file", "--batch"], input);
@@ -116,7 +118,7 @@ export async function readCommit(
   commit: string,
   revision: string,
   checked: string,
-): Promise<TreeReader> {
+): Promise<CommitReader> {
   const entries = new Map<string, CommitEntry>([[top.root, { type: "folder", id: "", owner: top }]]);
   const names = new Map<string, string[]>();
   const unreadable = new Set<string>();
@@ -137,7 +139,7 @@ export async function readCommit(
       // A crafted commit can have entries such as `..`.
       if (name.split(/[/\\]/).some((part) => part === "." || part === "..")) continue;
       const file = path.join(folder, name);
-      entries.set(file, { type: MODES[mode] ?? "file", id: objectId, owner });
+      entries.set(file, { type: MODES[mode] ?? "file", id: objectId, mode, owner });
       names.getOrInsert(path.dirname(file), []).push(path.basename(file));
       if (mode === SUBMODULE_MODE) await addSubmodule(file, objectId);
     }
@@ -150,12 +152,12 @@ export async function readCommit(
     );
   }
 
-  async function read(files: readonly string[]): Promise<Buffer[]> {
+  async function read(files: readonly string[], checkSize = assertFileSize): Promise<Buffer[]> {
     const contents = new Map<string, Buffer>();
     for (const [owner, own] of Map.groupBy(files, (file) => entries.get(file)?.owner ?? top)) {
       const ids = own.map((file) => String(entries.get(file)?.id));
       const described = own.map((file) => `${shown(file)} in ${revision}`);
-      const blobs = await owner.readBlobs(ids, described);
+      const blobs = await owner.readBlobs(ids, described, checkSize);
       const stored = own.map((file, i) => ({ file, id: ids[i], name: described[i], content: blobs[i] }));
       for (const [i, content] of (await restoreFiltered(owner, stored)).entries()) contents.set(own[i], content);
     }
@@ -163,7 +165,8 @@ export async function readCommit(
   }
 
   await addTree(top, commit, top.root);
-  return { typeOf: (file) => entries.get(file)?.type, namesIn, read };
+  const isExecutable = (file: string): boolean => entries.get(file)?.mode === EXECUTABLE_MODE;
+  return { typeOf: (file) => entries.get(file)?.type, namesIn, read, isExecutable };
 }
 
 /** Lists the files that have CRLF only in the working tree, and that Git would commit with LF. Source: gitattributes(5). */

@@ -21,6 +21,8 @@ export interface RunProgramOptions {
   readonly kubeconfig?: string;
   readonly input?: string;
   readonly signal?: AbortSignal;
+  /** What Git gets instead of mockube's own environment. */
+  readonly gitEnv?: NodeJS.ProcessEnv;
 }
 
 const WARNING = /^(?:# )?(?:warning:|level=(?:warn|info)|[IW]\d{4} |\w+\.go:\d+: )/i;
@@ -58,9 +60,9 @@ const FULL_DISK = /: (no space left on device|disk quota exceeded)/;
 export async function runProgram(
   scratch: string,
   [program, ...args]: readonly string[],
-  { kubeconfig, input, signal }: RunProgramOptions = {},
+  { kubeconfig, input, signal, gitEnv = process.env }: RunProgramOptions = {},
 ): Promise<ProgramResult> {
-  const env = program === "git" ? { ...process.env, ...OFFLINE_GIT } : isolatedEnvironment(scratch, kubeconfig);
+  const env = program === "git" ? { ...gitEnv, ...OFFLINE_GIT } : isolatedEnvironment(scratch, kubeconfig);
   const child = withWatchdog((mark) =>
     spawn(program, args, { env: { ...env, ...mark }, signal, killSignal: "SIGKILL" }),
   );

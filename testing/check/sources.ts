@@ -6,7 +6,16 @@ import { REMOVAL_TRAILER } from "./allowances.js";
 import { isArchiveName, mountArchive } from "./archive.js";
 import { findWorkingRepository, type Repository, readCommit, withCommittedLineEnds } from "./git.js";
 import { KUSTOMIZATION_FILES } from "./kustomization.js";
-import { findRepository, isBelow, RevisionTree, readFolders, shown, type TreeReader } from "./trees.js";
+import { describeFolderSource, describeWorkingSource } from "./revision-source.js";
+import {
+  findRepository,
+  isBelow,
+  type RevisionSource,
+  RevisionTree,
+  readFolders,
+  shown,
+  type TreeReader,
+} from "./trees.js";
 import { NoVerdictError, type PathRun } from "./types.js";
 
 export interface OldSource {
@@ -35,6 +44,15 @@ const isUnitFolder = (folder: string): boolean =>
 const findBoundary = (root: string, repository: string | undefined): string =>
   repository ?? (isBelow(root, process.cwd()) ? process.cwd() : path.dirname(root));
 
+const sourcesOfRuns = new WeakMap<PathRun, Map<string, RevisionSource>>();
+
+/** The paths of a run share a source, so that a command needs only one copy of it. */
+function share(run: PathRun, source: RevisionSource): RevisionSource {
+  const { top, base, place, commit } = source;
+  const key = JSON.stringify([top, base, place, commit !== undefined]);
+  return sourcesOfRuns.getOrInsert(run, new Map()).getOrInsert(key, source);
+}
+
 async function unpackRoot(reader: TreeReader, root: string): Promise<TreeReader> {
   if (!isArchiveName(root) || reader.typeOf(root) !== "file") return reader;
   const [archive] = await reader.read([root]);
@@ -48,7 +66,7 @@ function isCheckout(folder: string, root: string, boundary: string): boolean {
   return hasPath && root !== boundary && !isUnitFolder(folder);
 }
 
-async function openCopy(against: string, root: string, boundary: string): Promise<OldSource> {
+async function openCopy(run: PathRun, against: string, root: string, boundary: string): Promise<OldSource> {
   const old = realpathSync(against);
   const source = { isComplete: false, trailers: [] };
   if (isPacked(old)) {
@@ -60,15 +78,19 @@ async function openCopy(against: string, root: string, boundary: string): Promis
   const isFileInFolder = isFolder(old) && !isFolder(root) && !isPacked(root);
   const base = searchRoot ?? (isFileInFolder ? path.dirname(root) : root);
   const reader = readFolders((file) => path.resolve(old, path.relative(base, file)));
-  return { ...source, searchRoot, tree: new RevisionTree(await unpackRoot(reader, root), boundary) };
+  // A command would not find a file that has another name.
+  const isRunnable = isFolder(old) || (!isFolder(root) && path.basename(old) === path.basename(root));
+  const copied = isRunnable ? share(run, describeFolderSource(root, base, old)) : undefined;
+  return { ...source, searchRoot, tree: new RevisionTree(await unpackRoot(reader, root), boundary, copied) };
 }
 
-async function openRevision(repository: Repository, against: string, root: string): Promise<OldSource> {
+async function openRevision(run: PathRun, repository: Repository, against: string, root: string): Promise<OldSource> {
   const commit = await repository.requireCommit(against);
   const reader = await readCommit(repository, commit, against, root);
   const remark = `${against} is no ancestor of HEAD, so its newer changes count as undone. To leave them out, pass ${commandLine("--against", `${against}...`)}`;
+  const source = share(run, { ...describeWorkingSource(root, repository.root), commit: reader });
   return {
-    tree: new RevisionTree(await unpackRoot(reader, root), repository.root),
+    tree: new RevisionTree(await unpackRoot(reader, root), repository.root, source),
     searchRoot: repository.root,
     // An archive is built from sources that the revision may well have.
     isComplete: !isPacked(root),
@@ -94,22 +116,30 @@ async function assertUnambiguous(scratch: string, against: string, root: string)
   );
 }
 
-export async function openWorkingTree(root: string): Promise<PathSources> {
+export async function openWorkingTree(root: string, run?: PathRun): Promise<PathSources> {
   const repository = findRepository(root);
-  return { tree: new RevisionTree(await unpackRoot(readFolders(), root), findBoundary(root, repository)), repository };
+  const reader = await unpackRoot(readFolders(), root);
+  const source = describeWorkingSource(root, repository);
+  return {
+    tree: new RevisionTree(reader, findBoundary(root, repository), run ? share(run, source) : source),
+    repository,
+  };
 }
 
 /** `root` is the real, absolute path. */
-export async function openSources({ scratch, options: { against } }: PathRun, root: string): Promise<PathSources> {
+export async function openSources(run: PathRun, root: string): Promise<PathSources> {
+  const { scratch } = run;
+  const { against } = run.options;
   if (against !== undefined && !existsSync(against)) {
     const repository = await findWorkingRepository(scratch, root);
     if (!repository) throw new NoVerdictError(`${against} is no folder, and ${shown(root)} is in no Git repository`);
-    const reader = await unpackRoot(withCommittedLineEnds(readFolders(), repository), root);
-    const tree = new RevisionTree(reader, repository.root);
-    return { tree, repository: repository.root, old: await openRevision(repository, against, root) };
+    const asCommitted = withCommittedLineEnds(readFolders(), repository);
+    const source = share(run, { ...describeWorkingSource(root, repository.root), asCommitted });
+    const tree = new RevisionTree(await unpackRoot(asCommitted, root), repository.root, source);
+    return { tree, repository: repository.root, old: await openRevision(run, repository, against, root) };
   }
-  const { tree, repository } = await openWorkingTree(root);
+  const { tree, repository } = await openWorkingTree(root, run);
   if (against === undefined) return { tree, repository };
   await assertUnambiguous(scratch, against, root);
-  return { tree, repository, old: await openCopy(against, root, findBoundary(root, repository)) };
+  return { tree, repository, old: await openCopy(run, against, root, findBoundary(root, repository)) };
 }

@@ -21,6 +21,29 @@ export interface TreeReader {
   read(files: readonly string[]): Promise<Buffer[]>;
   /** A commit and an archive lack this. */
   placeOnDisk?(file: string): string;
+  /** Whether the command of `--prepare` has written the file. */
+  isPrepared?(file: string): boolean;
+}
+
+export interface CommitReader extends TreeReader {
+  /** `checkSize` replaces the usual limit for a file. */
+  read(files: readonly string[], checkSize?: (name: string, bytes: number) => void): Promise<Buffer[]>;
+  isExecutable(file: string): boolean;
+}
+
+/** What a temporary copy of a revision is made from. A commit has the paths of the working tree. */
+export interface RevisionSource {
+  /** The folder to copy. Undefined if each choice would include a home folder. */
+  readonly top: string | undefined;
+  /** The folder that is copied for the new revision. */
+  readonly workingTop: string | undefined;
+  /** A path of the working tree, and the place at which this revision has it. */
+  readonly base: string;
+  readonly place: string;
+  /** Without it, the files are on the disk. */
+  readonly commit?: CommitReader;
+  /** Reads a file on the disk with the line ends that a commit would give it. */
+  readonly asCommitted?: TreeReader;
 }
 
 /** Linux has the same limit. */
@@ -72,7 +95,15 @@ export class RevisionTree {
   constructor(
     private readonly reader: TreeReader,
     private readonly boundary: string,
+    /** Undefined if no command can run in the revision, as in a packed chart. */
+    readonly source?: RevisionSource,
   ) {}
+
+  /** Returns a tree with the same boundary, whose reader wraps this one's. */
+  withReader = (wrap: (reader: TreeReader) => TreeReader): RevisionTree =>
+    new RevisionTree(wrap(this.reader), this.boundary);
+
+  isPrepared = (file: string): boolean => this.reader.isPrepared?.(file) ?? false;
 
   /** Returns the path without links. */
   private async resolve(file: string, linksLeft = MAX_LINKS): Promise<string | undefined> {

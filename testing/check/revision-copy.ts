@@ -1,0 +1,101 @@
+/**
+ * The temporary copy of a revision. All commands share it, one at a time, and each finds it as it was made. So a
+ * monorepo is copied once, and no result depends on which chart came first.
+ */
+import { lstatSync, mkdtempSync, realpathSync } from "node:fs";
+import path from "node:path";
+import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import { readableEntries } from "../../host/files/readable-entries.js";
+import { removeTreeSync } from "../../host/files/remove-tree.js";
+import { type CopiedSource, type CopyEntry, createSizeCheck, listEntries, writeEntries } from "./copy-entries.js";
+import { commitCopy, listWithGit } from "./copy-repository.js";
+import { findLoans, listIgnored } from "./lent-files.js";
+
+/** Maps the name of each entry to a text that changes with it. Parents come first. */
+type Stamps = Map<string, string>;
+
+/** The names are relative to the copy, and parents come first. */
+export interface CopyChanges {
+  /** What is new or different. */
+  readonly written: readonly string[];
+  readonly deleted: readonly string[];
+}
+
+export interface RevisionCopy {
+  readonly source: CopiedSource;
+  readonly root: string;
+  /** The links that lead outside, at their places in the source. */
+  readonly skippedLinks: readonly string[];
+  /** The installed packages of the working tree that do not fit this revision. */
+  readonly withheld: readonly string[];
+  /** Call it after a command. */
+  findChanges(): CopyChanges;
+  /** Undoes what `findChanges` has found. */
+  restore(): Promise<void>;
+}
+
+function readStamps(root: string): Stamps {
+  const stamps: Stamps = new Map();
+  function visit(name: string): void {
+    const file = path.join(root, name);
+    const stats = unlessThrows(() => lstatSync(file));
+    if (!stats || name === ".git") return;
+    const { ino, size, mtimeMs, ctimeMs } = stats;
+    stamps.set(name, stats.isDirectory() ? "folder" : `${ino} ${size} ${mtimeMs} ${ctimeMs}`);
+    if (stats.isDirectory()) for (const child of readableEntries(file)) visit(path.join(name, child));
+  }
+  visit("");
+  return stamps;
+}
+
+/** Lists what a commit of the revision would have. */
+async function listCommitted(scratch: string, source: CopiedSource, entries: readonly CopyEntry[]): Promise<string[]> {
+  const ignored = new Set(source.commit ? [] : await listIgnored(scratch, source.top));
+  // If another repository ignores the whole folder, that says nothing about its files.
+  ignored.delete(source.top);
+  const names: string[] = [];
+  for (const { name, type, file } of entries) {
+    if (ignored.has(file) || ignored.has(path.dirname(file))) ignored.add(file);
+    else if (type !== "folder") names.push(name);
+  }
+  return names;
+}
+
+export async function createCopy(scratch: string, source: CopiedSource): Promise<RevisionCopy> {
+  const { top, workingTop = top } = source;
+  // A renderer may name a release after the folder, so all copies have the same name.
+  const root = path.join(realpathSync(mkdtempSync(path.join(scratch, "revision-"))), path.basename(workingTop));
+  const checkSize = createSizeCheck(top);
+  const own = listEntries(source, { name: "", type: "folder", file: top, isLent: false }, scratch, checkSize);
+  const skipped = await writeEntries(source, own, root, checkSize);
+  const [origin] = await listWithGit(scratch, workingTop, ["config", "-z", "--get", "remote.origin.url"]);
+  await commitCopy(scratch, root, await listCommitted(scratch, source, own), origin);
+
+  const { lent, withheld } = await findLoans(source, own, root, scratch);
+  const borrowed = lent.flatMap((entry) => listEntries(source, entry, scratch, checkSize));
+  await writeEntries(source, borrowed, root);
+
+  const entries = new Map([...own, ...borrowed].map((entry) => [entry.name, entry]));
+  let stamps = readStamps(root);
+  let changes: CopyChanges = { written: [], deleted: [] };
+  return {
+    source,
+    root,
+    skippedLinks: skipped.map(({ file }) => file),
+    withheld,
+    findChanges() {
+      const current = readStamps(root);
+      const written = [...current.keys()].filter((name) => current.get(name) !== stamps.get(name));
+      changes = { written, deleted: [...stamps.keys()].filter((name) => !current.has(name)) };
+      return changes;
+    },
+    async restore() {
+      const { written, deleted } = changes;
+      for (const name of written) removeTreeSync(path.join(root, name));
+      const lost = [...written, ...deleted].flatMap((name) => entries.get(name) ?? []);
+      await writeEntries(source, lost, root);
+      if (lost.length > 0) stamps = readStamps(root);
+      changes = { written: [], deleted: [] };
+    },
+  };
+}
