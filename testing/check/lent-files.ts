@@ -7,7 +7,7 @@ import path from "node:path";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { type CopiedSource, type CopyEntry, isInWorkingTree } from "./copy-entries.js";
 import { listWithGit } from "./copy-repository.js";
-import { locate } from "./revision-source.js";
+import { locate, toWorkingPath } from "./revision-source.js";
 
 interface PackageManager {
   readonly manifest: string;
@@ -49,7 +49,7 @@ export async function findLoans(
   const loans: Loans = { lent: [], withheld: [] };
   const { top, workingTop, base, place, commit } = source;
   if (workingTop === undefined || (!commit && base === place)) return loans;
-  const toWorking = (name: string): string => locate({ base: place, place: base }, path.join(top, name));
+  const toWorking = (name: string): string => toWorkingPath(source, path.join(top, name));
   const isMissing = (name: string): boolean =>
     isInWorkingTree(source, toWorking(name)) && !statsOf(path.join(root, name));
 

@@ -10,6 +10,7 @@ import { removeTreeSync } from "../../host/files/remove-tree.js";
 import { type CopiedSource, type CopyEntry, createSizeCheck, listEntries, writeEntries } from "./copy-entries.js";
 import { commitCopy, listWithGit } from "./copy-repository.js";
 import { findLoans, listIgnored } from "./lent-files.js";
+import { toWorkingPath } from "./revision-source.js";
 
 /** Maps the name of each entry to a text that changes with it. Parents come first. */
 type Stamps = Map<string, string>;
@@ -63,8 +64,9 @@ async function listCommitted(scratch: string, source: CopiedSource, entries: rea
 
 export async function createCopy(scratch: string, source: CopiedSource): Promise<RevisionCopy> {
   const { top, workingTop = top } = source;
-  // A renderer may name a release after the folder, so all copies have the same name.
-  const root = path.join(realpathSync(mkdtempSync(path.join(scratch, "revision-"))), path.basename(workingTop));
+  // A renderer may name a release after the folder, so it has the same name in both revisions.
+  const folderName = path.basename(toWorkingPath(source, top));
+  const root = path.join(realpathSync(mkdtempSync(path.join(scratch, "revision-"))), folderName);
   const checkSize = createSizeCheck(top);
   const own = listEntries(source, { name: "", type: "folder", file: top, isLent: false }, scratch, checkSize);
   const skipped = await writeEntries(source, own, root, checkSize);

@@ -17,6 +17,10 @@ export function realPathOf(file: string): string {
 export const locate = ({ base, place }: Pick<RevisionSource, "base" | "place">, file: string): string =>
   path.resolve(place, path.relative(base, file));
 
+/** The reverse of `locate`. */
+export const toWorkingPath = ({ base, place }: RevisionSource, file: string): string =>
+  locate({ base: place, place: base }, file);
+
 const folderOf = (file: string): string => (unlessThrows(() => statSync(file).isFile()) ? path.dirname(file) : file);
 
 /** Returns the first candidate that has `file`, but is neither a home folder, one above it, nor the temporary folder. */

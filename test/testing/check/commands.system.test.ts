@@ -80,7 +80,7 @@ describe.runIf(isLinux)("the copy for --render", () => {
     const project = enter({ ...versions("2"), "old/a": "1", "../before/app/a": "0", "../before/lib/b": "0" });
     expect(await outputs(project, READ, "old")).toEqual({ new: "22", old: "12" });
     expect((await outputs(project, READ, "../before")).old).toBe("00");
-    expect((await outputs(project, "ls ..", "../before/lib")).old).toBe("lib");
+    expect((await outputs(project, "ls ..", "../before/lib")).old).toBe("app");
     expect((await outputs(project, READ, "old/a")).old).toMatch(/cannot run in a file/);
   });
 
