@@ -36,7 +36,7 @@ function describeEnd(end: ShellEnd): string {
 }
 
 function quoteError(error: string): string[] {
-  const text = stripVTControlCharacters(error).trim();
+  const text = stripVTControlCharacters(error).replaceAll("\t", "  ").trim();
   if (SECRET.test(text)) return ["Its standard error is not shown, because it has a Secret"];
   const lines = text.slice(-MAX_LENGTH).split(/[\r\n]+/);
   return lines

@@ -12,10 +12,13 @@ import { commitCopy, listWithGit } from "./copy-repository.js";
 import { findLoans, listIgnored } from "./lent-files.js";
 import { toWorkingPath } from "./revision-source.js";
 
-/** Maps the name of each entry to a text that changes with it. Parents come first. */
-type Stamps = Map<string, string>;
+/** Maps the name of each entry to a text that changes with it. */
+type Stamps = Map<string, string | undefined>;
 
-/** The names are relative to the copy, and parents come first. */
+/** The stamp of every folder, whose changes show in its entries. */
+const FOLDER = "folder";
+
+/** The names are relative to the copy. */
 export interface CopyChanges {
   /** What is new or different. */
   readonly written: readonly string[];
@@ -35,15 +38,22 @@ export interface RevisionCopy {
   restore(): Promise<void>;
 }
 
+/** Returns undefined for a file that is missing. */
+function stampOf(file: string): string | undefined {
+  const stats = unlessThrows(() => lstatSync(file));
+  if (!stats) return undefined;
+  return stats.isDirectory() ? FOLDER : `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
+}
+
+/** It runs after each command, so it avoids the cost of `path.join`. */
 function readStamps(root: string): Stamps {
   const stamps: Stamps = new Map();
   function visit(name: string): void {
-    const file = path.join(root, name);
-    const stats = unlessThrows(() => lstatSync(file));
-    if (!stats || name === ".git") return;
-    const { ino, size, mtimeMs, ctimeMs } = stats;
-    stamps.set(name, stats.isDirectory() ? "folder" : `${ino} ${size} ${mtimeMs} ${ctimeMs}`);
-    if (stats.isDirectory()) for (const child of readableEntries(file)) visit(path.join(name, child));
+    const file = name ? root + path.sep + name : root;
+    const stamp = stampOf(file);
+    if (stamp === undefined || name === ".git") return;
+    stamps.set(name, stamp);
+    for (const child of stamp === FOLDER ? readableEntries(file) : []) visit(name ? name + path.sep + child : child);
   }
   visit("");
   return stamps;
@@ -78,7 +88,7 @@ export async function createCopy(scratch: string, source: CopiedSource): Promise
   await writeEntries(source, borrowed, root);
 
   const entries = new Map([...own, ...borrowed].map((entry) => [entry.name, entry]));
-  let stamps = readStamps(root);
+  const stamps = readStamps(root);
   let changes: CopyChanges = { written: [], deleted: [] };
   return {
     source,
@@ -96,7 +106,7 @@ export async function createCopy(scratch: string, source: CopiedSource): Promise
       for (const name of written) removeTreeSync(path.join(root, name));
       const lost = [...written, ...deleted].flatMap((name) => entries.get(name) ?? []);
       await writeEntries(source, lost, root);
-      if (lost.length > 0) stamps = readStamps(root);
+      for (const { name } of lost) stamps.set(name, stampOf(path.join(root, name)));
       changes = { written: [], deleted: [] };
     },
   };
