@@ -20,7 +20,7 @@ interface UserCommand {
   readonly text: string;
 }
 
-interface CommandResult {
+interface CopyRunResult {
   readonly output: Buffer;
   readonly copy: RevisionCopy;
   readonly changes: CopyChanges;
@@ -79,7 +79,7 @@ async function runInCopy(
   command: UserCommand,
   source: RevisionSource,
   file: string,
-): Promise<CommandResult> {
+): Promise<CopyRunResult> {
   const { flag } = command;
   const { top } = source;
   const place = locate(source, file);

@@ -32,10 +32,10 @@ export interface CopyEntry {
   readonly isLent: boolean;
 }
 
-export type SizeCheck = (name: string, bytes: number) => void;
+export type CopySizeCheck = (name: string, bytes: number) => void;
 
 /** Returns a function that counts one entry, and throws when the copy has become too large. */
-export function createSizeCheck(top: string): SizeCheck {
+export function createSizeCheck(top: string): CopySizeCheck {
   let [entries, total] = [0, 0];
   return (name, bytes) => {
     entries++;
@@ -59,7 +59,7 @@ export function listEntries(
   source: CopiedSource,
   start: CopyEntry,
   scratch: string,
-  checkSize: SizeCheck,
+  checkSize: CopySizeCheck,
 ): CopyEntry[] {
   const commit = start.isLent ? undefined : source.commit;
   const reader = commit ?? { ...readFolders(), namesIn: readableEntries };
@@ -120,7 +120,7 @@ function writeLink(source: CopiedSource, { name, file, isLent }: CopyEntry, text
 const COMMIT_TIME = new Date("2000-01-01T00:00:00Z");
 
 /** Returns the contents of the entries that come from a commit. */
-async function readStored({ commit }: CopiedSource, entries: readonly CopyEntry[], checkSize: SizeCheck) {
+async function readStored({ commit }: CopiedSource, entries: readonly CopyEntry[], checkSize: CopySizeCheck) {
   const stored = entries.filter(({ isLent }) => !isLent);
   const files = stored.map(({ file }) => file);
   const contents = (await commit?.read(files, checkSize)) ?? [];
@@ -137,7 +137,7 @@ export async function writeEntries(
   source: CopiedSource,
   entries: readonly CopyEntry[],
   root: string,
-  checkSize: SizeCheck = () => {},
+  checkSize: CopySizeCheck = () => {},
 ): Promise<CopyEntry[]> {
   const { folder: folders = [], file: files = [], link: links = [] } = Object.groupBy(entries, ({ type }) => type);
   for (const { name } of folders) fs.mkdirSync(path.join(root, name), { recursive: true });

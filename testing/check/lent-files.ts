@@ -24,7 +24,7 @@ const PACKAGE_MANAGERS: readonly PackageManager[] = [
   { manifest: "jsonnetfile.json", locks: ["jsonnetfile.lock.json"], installed: "vendor" },
 ];
 
-export interface Loans {
+interface Loans {
   readonly lent: CopyEntry[];
   /** The folders of packages that are for other versions than the revision asks for. */
   readonly withheld: string[];
