@@ -67,7 +67,7 @@ interface KustomizationRendering {
   readonly lender?: { readonly tree: RevisionTree; readonly path: string } | undefined;
 }
 
-const RENDER_YOURSELF = "Render it with a command of your own, which you pass to --render";
+const RENDER_YOURSELF = "Pass your own command to --render, or pipe the result into mockube check -";
 
 export async function renderKustomization(
   tree: RevisionTree,

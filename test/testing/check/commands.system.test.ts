@@ -253,15 +253,19 @@ describe.runIf(isLinux)("the end of a command", () => {
     await expectNoneLeft(readPids(project));
   });
 
-  it("comes after ten minutes", async () => {
+  it("comes after ten minutes, and the command does not run again", async () => {
     const project = enter(versions("1"));
+    const run = runOf(project, { render: `${CHILDREN}; wait` });
+    const { tree } = await openSources(run, project.folder);
+    const start = (name: string) => runRenderCommand(run, tree, path.resolve(name)).catch(toReason);
     const timers = vi.spyOn(globalThis, "setTimeout");
     onTestFinished(() => timers.mockRestore());
-    const result = outputs(project, `${CHILDREN}; wait`);
+    const result = start("app");
     await waitForChildren(project);
     const [expire, , ...args] = timers.mock.calls.find(([, delay]) => delay === 600_000) ?? [];
     Reflect.apply(expire as () => void, undefined, args);
-    expect((await result).new).toMatch(/was stopped after 10 minutes/);
+    expect(await result).toMatch(/was stopped after 10 minutes/);
+    expect(await start("lib")).toMatch(/was not run, because it has hung in app$/);
     await expectNoneLeft(readPids(project));
   });
 

@@ -232,7 +232,7 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the course of an upgrade"
     const container = { volumeMounts: [{ name: "data", mountPath: "/data" }] };
     const objects = [claim({ storageClassName: "" }), workload("shop", { spec: { replicas: 1 }, container, pod })];
     const project = createProject(manifests(objects)).commitAndChange({});
-    const { code, stdout } = await project.check("app --against HEAD");
+    const { code, stdout } = await project.check("app --against HEAD --all");
     expect(stdout).toMatch(/^no verdict: app: claim data binds in neither revision, so deployment\/shop never ran/);
     expect(code).toBe(2);
 

@@ -15,7 +15,7 @@ const pointerTo = (text: string): string =>
   `version https://git-lfs.github.com/spec/v1\noid sha256:${digestOf(text)}\nsize ${text.length}\n`;
 
 async function findOld(project: Project, against = "HEAD"): Promise<string | undefined> {
-  const { old, reason } = await render(project, "k8s", against);
+  const { old, reason } = await render(project, "k8s", against, { all: true });
   return reason ?? namesIn(old);
 }
 
