@@ -37,7 +37,7 @@ export interface CheckedUnit extends RenderedUnit {
   readonly rehearsal?: Rehearsal | undefined;
 }
 
-export interface Policy extends Pick<PathCheckOptions, "against" | "failsOn" | "valuesFiles" | "helmFlags"> {
+export interface Policy extends Pick<PathCheckOptions, "against" | "render" | "failsOn" | "valuesFiles" | "helmFlags"> {
   /** The built-in kinds that the cluster serves. */
   readonly kinds: readonly Kind[];
   readonly allowances: readonly RemovalAllowance[];
@@ -61,8 +61,10 @@ function listSteps(
 }
 
 /** Says why the rehearsal proves nothing, if that is so. */
-function findObstacle({ baseline, steps }: Rehearsal, { against }: Policy): string | undefined {
+function findObstacle({ baseline, steps }: Rehearsal, { against, render }: Policy): string | undefined {
   const refusal = baseline?.refusals.at(0)?.finding;
+  if (refusal && render !== undefined)
+    return `${against} does not install: ${formatTarget(refusal.object)}: ${refusal.message}\nGive the renderer the API versions of your cluster, and mockube its --kubernetes-version. Otherwise, let the command leave this object out`;
   if (refusal)
     return `${against} does not install: ${refusal.file}: ${refusal.message}\nChoose another revision, or leave --against out to check only the new one`;
   const webhook = steps.at(-1)?.unreachableWebhook;
