@@ -45,6 +45,8 @@ interface FolderRules {
   readonly shouldKeep?: (relativePath: string) => boolean;
   /** Whether only the owner of the folder may read the file. */
   readonly isSecret?: (relativePath: string) => boolean;
+  /** Whether the file only describes others, so that `changedCount` leaves it out. */
+  readonly isUncounted?: (relativePath: string) => boolean;
 }
 const matchesNothing = (): boolean => false;
 const PRIVATE_MODE = 0o600;
@@ -58,7 +60,7 @@ const PRIVATE_MODE = 0o600;
 export async function syncExportFolder(
   folder: string,
   files: ReadonlyMap<string, string>,
-  { shouldKeep = matchesNothing, isSecret = matchesNothing }: FolderRules = {},
+  { shouldKeep = matchesNothing, isSecret = matchesNothing, isUncounted = matchesNothing }: FolderRules = {},
 ): Promise<FolderSyncResult> {
   const oldIndex = await readExportIndex(folder);
   const { newIndex, changes, edits } = await planExport(folder, files, oldIndex);
@@ -91,7 +93,8 @@ export async function syncExportFolder(
   for (const file of editedFiles) edits.push({ file, object: "gone" });
 
   await writeExportIndex(folder, newIndex);
-  return { fileCount: files.size, changedCount: changes.size, removedCount, edits };
+  const changedCount = [...changes.keys()].filter((file) => !isUncounted(file)).length;
+  return { fileCount: files.size, changedCount, removedCount, edits };
 }
 
 interface FolderExportPlan {

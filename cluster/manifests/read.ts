@@ -6,6 +6,7 @@ import { commandLine } from "../../client/explanations/commands.js";
 import { parseDocument, type SourceDocument, splitDocuments } from "./documents.js";
 import { RECORDED_PODS_FILE, readExportRecord } from "./export-folder.js";
 import { objectIdentity } from "./order.js";
+import { RECORDING_FILE, type RecordedEntry, type RecordingFile, readRecordingFile } from "./recording-file.js";
 import { findObjects, scanManifests, templateError } from "./scan.js";
 import { findTemplateLine, isTemplate } from "./templates.js";
 import { readTextFile } from "./text-file.js";
@@ -20,6 +21,8 @@ export interface ManifestObject {
   readonly exported?: {
     /** The pods that this workload had, if the export has recorded them (copies/import-export/recorded-pods.ts). */
     readonly recorded?: readonly ApiObject[] | undefined;
+    /** Set if the export is a recording. */
+    readonly details?: RecordedEntry | undefined;
     /** Set for an export of 1.2 or earlier. `position` is the object's place in its order of creation, if it has one. */
     readonly legacy?: { readonly position: number | undefined } | undefined;
   };
@@ -36,19 +39,39 @@ export interface ManifestObject {
 export async function readManifestsAtPath(inputPath: string): Promise<ManifestObject[]> {
   const files = await listManifestFiles(inputPath);
   const found: ManifestObject[][] = [];
+  const { readFile } = await openManifests(inputPath);
+  for (const file of files) found.push(await readFile(file));
+  return found.flat();
+}
+
+export interface ManifestReader {
+  /** Set for a recording. It has only the entries of files that the export has written. */
+  readonly recording: RecordingFile | undefined;
+  readFile(file: string): Promise<ManifestObject[]>;
+}
+
+/** Reads what an export has noted about its files, so that they can be read one by one. */
+export async function openManifests(inputPath: string): Promise<ManifestReader> {
   const record = await readExportRecord(inputPath);
   const pods = record.paths.has(RECORDED_PODS_FILE) ? await readRecordedPods(inputPath) : undefined;
-  for (const file of files) {
+  const recording = record.paths.has(RECORDING_FILE) ? await readRecordingFile(inputPath) : undefined;
+  const entries = recording?.entries.filter(({ file }) => record.paths.has(file)) ?? [];
+  const entriesByFile = new Map(entries.map((entry) => [entry.file, entry]));
+
+  async function readFile(file: string): Promise<ManifestObject[]> {
     const items = await parseManifests(await readTextFile(file), file);
     const relativePath = path.relative(inputPath, file).replaceAll(path.sep, "/");
     const legacy = record.legacyOrder && { position: record.legacyOrder.get(relativePath) };
+    const entry = entriesByFile.get(relativePath);
     const markExported = (item: ManifestObject): ManifestObject => {
       const recorded = pods?.get(objectIdentity(item.object, item.object.metadata.namespace));
-      return { ...item, exported: { legacy, recorded } };
+      // The user may have added another object to the file.
+      const isDescribed = entry?.kind === item.object.kind && entry?.name === item.object.metadata.name;
+      return { ...item, exported: { legacy, recorded, details: isDescribed ? entry : undefined } };
     };
-    found.push(record.paths.has(relativePath) ? items.map(markExported) : items);
+    return record.paths.has(relativePath) ? items.map(markExported) : items;
   }
-  return found.flat();
+  return { recording: recording && { ...recording, entries }, readFile };
 }
 
 function requireObjects(value: unknown, source: string): ApiObject[] {

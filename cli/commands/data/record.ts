@@ -15,7 +15,7 @@ interface RecordFlags {
 
 export function recordCommand(): Command {
   return new Command("record")
-    .description("copy any Kubernetes cluster to a folder for `mockube up --from`, without changing it")
+    .description("copy any Kubernetes cluster to a folder for `mockube up --from` or `mockube check --against`, without changing it")
     .argument("<dir>", "output folder; unrelated files in it are kept")
     .option("--context <name>", "kubeconfig context to read from (default: the current context)")
     .option("--kubeconfig <file>", "kubeconfig to use (default: $KUBECONFIG, or ~/.kube/config)")
@@ -53,6 +53,7 @@ async function record(folder: string, flags: RecordFlags): Promise<void> {
       all: flags.all,
       secrets: flags.secrets === true,
       namespaces: flags.namespace,
+      isRecording: true,
     });
     print(...describeExport(result), ...(flags.secrets ? [] : ["Secrets were skipped: use --secrets to include them"]));
   } finally {

@@ -10,7 +10,7 @@ import {
 } from "../../manifests/dependencies.js";
 import type { ManifestObject } from "../../manifests/read.js";
 import type { BatchWriter } from "../../manifests/writer.js";
-import { restoreExport } from "./restore-export.js";
+import { restoreExport, writeExported } from "./restore-export.js";
 
 /** `namespace` is that of the objects that name none. */
 export async function loadBatch(
@@ -31,7 +31,7 @@ export async function loadBatch(
     writer,
     namespace,
   );
-  for (const item of webhooks) await writer.write(item, beforeExport);
+  for (const item of webhooks) await writeExported(item, writer, beforeExport);
   await applyManifests(
     manifests.filter(({ object }) => isWebhook(object)),
     writer,

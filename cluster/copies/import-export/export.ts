@@ -5,6 +5,7 @@ import { stringifyLossless } from "../../../api/machinery/exact.js";
 import { jsonToYaml } from "../../../server/codec/yaml.js";
 import { type FolderSyncResult, RECORDED_PODS_FILE, syncExportFolder } from "../../manifests/export-folder.js";
 import { objectIdentity } from "../../manifests/order.js";
+import { formatRecordingFile, RECORDING_FILE, RECORDING_FORMAT } from "../../manifests/recording-file.js";
 import { ApiResponseError, type JsonApiClient } from "./api-client.js";
 import {
   discoverPreferredResources,
@@ -17,6 +18,7 @@ import { isEmptyDefaultObject, isExcludedFromExport, isTransientKind } from "./e
 import { exportFilePath } from "./file-path.js";
 import { type ClusterLookup, createClusterLookup } from "./lookup.js";
 import { toPortable } from "./portable.js";
+import { describeForRecording } from "./recorded-details.js";
 import { selectRecordedPods } from "./recorded-pods.js";
 
 export interface ExportOptions {
@@ -26,6 +28,8 @@ export interface ExportOptions {
   readonly secrets?: boolean;
   /** Exports only these namespaces. Default: all. */
   readonly namespaces?: readonly string[];
+  /** Also writes `RECORDING_FILE`. */
+  readonly isRecording?: boolean;
 }
 
 export interface ExportResult extends FolderSyncResult {
@@ -53,29 +57,45 @@ export async function exportTo(
   const lookup = createClusterLookup(objects);
   const exported = selectObjects(listings, lookup, options);
   const files = new Map(exported.map(({ file, portable }) => [file, jsonToYaml(stringifyLossless(portable))]));
+  const kubernetesVersion = await readVersion(client);
   const recordedPods = formatRecordedPods(
     objects,
     new Set(exported.map(({ object }) => object)),
     lookup,
-    await readRelease(client),
+    getRelease(kubernetesVersion),
   );
   const fileCount = files.size;
   if (recordedPods) files.set(RECORDED_PODS_FILE, recordedPods);
+  if (options.isRecording) {
+    const failed = new Set(readFailures.map(({ resource }) => resource));
+    const kinds = resources.map((each) => {
+      const { apiVersion, kind, namespaced } = each;
+      const resource = qualifiedResourceName(each);
+      return { apiVersion, kind, resource, namespaced, wasRead: exportable.includes(each) && !failed.has(resource) };
+    });
+    const unreadApis = unread.map(({ resource }) => resource).sort();
+    const scope = { format: RECORDING_FORMAT, kubernetesVersion, namespaces: options.namespaces, kinds, unreadApis };
+    const entries = exported.map(({ object, file }) => describeForRecording(object, file));
+    files.set(RECORDING_FILE, formatRecordingFile({ scope, entries }));
+  }
+  const hasSecrets = options.secrets !== false;
   const syncResult = await syncExportFolder(folder, files, {
     // Keep the old files of resources that could not be read.
     shouldKeep: (relativePath) => readFailures.some(({ resource }) => fileBelongsTo(resource, relativePath)),
-    isSecret: (relativePath) => fileBelongsTo("secrets", relativePath),
+    // kubectl's copy of an applied Secret has its values.
+    isSecret: (relativePath) => fileBelongsTo("secrets", relativePath) || (hasSecrets && relativePath === RECORDING_FILE),
+    isUncounted: (relativePath) => relativePath === RECORDING_FILE,
   });
   return { ...syncResult, fileCount, readFailures };
 }
 
-/** Returns the server's release, or the default one if it hides its version or mockube does not know it. */
-async function readRelease(client: JsonApiClient): Promise<Release> {
+/** Returns undefined if the server hides its version. */
+async function readVersion(client: JsonApiClient): Promise<string | undefined> {
   const version = await client.get("/version").catch((error: unknown) => {
     if (!(error instanceof ApiResponseError)) throw error;
   });
   // Managed clusters report a minor version such as "33+".
-  return getRelease(`${version?.major}.${Number.parseInt(version?.minor, 10)}`);
+  return version ? `${version.major}.${Number.parseInt(version.minor, 10)}` : undefined;
 }
 
 /** Returns the text of `RECORDED_PODS_FILE`, if any exported workload needs objects that have no file of their own. */

@@ -19,6 +19,8 @@ import { isJobFinished, isSystemFinalizer, portableStatus, toPortableManifests }
 export interface ImportOptions {
   /** The namespace for objects that name none; default `default`. */
   readonly namespace?: string;
+  /** Gets each object that `errors` has, with the server's message. */
+  readonly onRefused?: (item: ManifestObject, message: string) => void;
 }
 
 export interface ImportResult {
@@ -46,7 +48,7 @@ const SERVICE_ACCOUNT_TIMEOUT_MS = 1_000;
 export async function importInto(
   client: JsonApiClient,
   manifests: readonly ManifestObject[],
-  { namespace = "default" }: ImportOptions = {},
+  { namespace = "default", onRefused }: ImportOptions = {},
 ): Promise<ImportResult> {
   const importer = new Importer(client, namespace);
   const errors: string[] = [];
@@ -54,7 +56,9 @@ export async function importInto(
     (item: ManifestObject) =>
     async (error: unknown): Promise<undefined> => {
       if (!(error instanceof ApiResponseError)) throw error;
-      if (!item.isOptional) errors.push(await describeRefusedManifest(item, error.message));
+      if (item.isOptional) return;
+      onRefused?.(item, error.message);
+      errors.push(await describeRefusedManifest(item, error.message));
     };
   const writer: BatchWriter = {
     settle: (withinMs) => importer.settle(withinMs),

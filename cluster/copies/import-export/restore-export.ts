@@ -13,6 +13,7 @@ import type { ManifestObject } from "../../manifests/read.js";
 import { type BatchWriter, createSettler } from "../../manifests/writer.js";
 import { createClusterLookup } from "./lookup.js";
 import { JOB_LABELS } from "./portable.js";
+import { managersPatchOf, withLastApplied } from "./recorded-details.js";
 import { orderWrites } from "./restore-order.js";
 import { findGenerator, isActiveWorkload } from "./workloads.js";
 
@@ -52,10 +53,22 @@ export async function restoreExport(
     // What controllers create for earlier objects must precede a policy, and a quota needs its usage before it applies.
     if (isPolicy(item.object) !== wasPolicy) await settle();
     wasPolicy = isPolicy(item.object);
-    await writer.write(item, item.exported ? beforeExport : undefined);
+    await (item.exported ? writeExported(item, writer, beforeExport) : writer.write(item, undefined));
   }
   await settle();
   await finishAdoptions();
+}
+
+/** A write makes its client the manager of all fields that it sets, so the recorded managers need a second one. */
+export async function writeExported(
+  item: ManifestObject,
+  writer: BatchWriter,
+  policiesAt: number | undefined,
+): Promise<void> {
+  const details = item.exported?.details;
+  const object = withLastApplied(item.object, details);
+  const stored = await writer.write({ ...item, object, original: item.original ?? item }, policiesAt);
+  if (stored && details) await writer.patchMetadata(item, managersPatchOf(details), policiesAt);
 }
 
 /** Adds the pods that the export has recorded for its workloads, except for a workload that already exists. */
