@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { getRelease } from "../../api/kinds/releases/index.js";
+import { EXPORT_INDEX_FILE } from "../../cluster/manifests/export-folder.js";
 import { toClusterOptions } from "../../cluster/options/flags/cluster-options.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { UserError } from "../../host/user-error.js";
@@ -12,6 +13,8 @@ import { formatAnnotations, formatReports, overallVerdict } from "../../testing/
 import { checkPaths } from "../../testing/check/index.js";
 import { formatMarkdown } from "../../testing/check/markdown.js";
 import type { PathReport } from "../../testing/check/record.js";
+import { isRecording, readRecordedVersion } from "../../testing/check/recording.js";
+import { withoutRecordedValues } from "../../testing/check/recording-report.js";
 import { NoVerdictError, type PathCheckOptions } from "../../testing/check/types.js";
 import { green, print, printJson, printProgress, printStderr, red, warn } from "../output/print.js";
 
@@ -33,6 +36,11 @@ function validate(paths: readonly string[], { against, valuesFiles }: PathCheckR
   const missing = valuesFiles.find((file) => !existsSync(file));
   if (missing !== undefined) throw new UserError(`the values file ${missing} does not exist`, NO_VERDICT);
   if (against === "") throw new UserError("--against may not be empty: name a Git revision or a folder", NO_VERDICT);
+  if (isRecording(against)) return;
+  if (against !== undefined && existsSync(path.join(against, EXPORT_INDEX_FILE)))
+    warn(
+      `${against} has no field managers, so it counts as an old copy of the path. To rehearse the upgrade of a cluster, run mockube record again`,
+    );
   if (against !== undefined && paths.includes("-") && (paths.length > 1 || !existsSync(against)))
     throw new UserError(
       "standard input has no Git revision: check it on its own, and pass a file with the old objects to --against",
@@ -76,7 +84,10 @@ function toJson(reports: readonly PathReport[]): string {
 export async function runPathCheck(paths: readonly string[], request: PathCheckRequest): Promise<void> {
   validate(paths, request);
   const { clusterFlags, json, allNotes, markdown } = request;
-  const cluster = await toClusterOptions(clusterFlags, warn);
+  const recording = isRecording(request.against) ? request.against : undefined;
+  const given = await toClusterOptions(clusterFlags, warn);
+  const recordedVersion = recording === undefined ? undefined : await readRecordedVersion(recording);
+  const cluster = { ...given, kubernetesVersion: given.kubernetesVersion ?? recordedVersion };
   const platform = `Kubernetes ${getRelease(cluster.kubernetesVersion).version}, environment ${cluster.environment ?? "local"}`;
   const reports = await checkPaths(paths, { ...request, cluster, onProgress: printProgress }).catch((error) => {
     throw error instanceof NoVerdictError ? new UserError(error.message, NO_VERDICT) : error;
@@ -91,6 +102,7 @@ export async function runPathCheck(paths: readonly string[], request: PathCheckR
   process.exitCode = EXIT_CODES[overallVerdict(reports)];
 
   const jobSummary = isOnGitHub && process.env.GITHUB_STEP_SUMMARY;
-  if (jobSummary) await writeReport(jobSummary, formatMarkdown(reports, style), "a");
-  if (markdown) await writeReport(markdown, formatMarkdown(reports, style), "w");
+  const published = recording ? reports.map(withoutRecordedValues) : reports;
+  if (jobSummary) await writeReport(jobSummary, formatMarkdown(published, style), "a");
+  if (markdown) await writeReport(markdown, formatMarkdown(published, style), "w");
 }

@@ -49,6 +49,10 @@ export const FINDINGS = {
     ["warning"],
     "A CRD in the folder `crds` of a checked chart is new or has changed, but [Helm does not apply it](check-paths.md#changes-without-effect) in an upgrade.",
   ),
+  OtherReleaseValues: finding(
+    ["warning"],
+    "The [recorded release](check-paths.md#a-recording) of a checked chart has values that the flags change or leave out.",
+  ),
   RegeneratedSecret: finding(
     ["warning"],
     "Every upgrade of a checked chart [generates new values](check-paths.md#generated-secrets) for a Secret. Certificates and salted hashes do not count.",

@@ -58,6 +58,8 @@ interface StoredHook {
 interface StoredRelease {
   readonly info?: { readonly description?: string; readonly last_deployed?: string };
   readonly manifest?: string;
+  /** The values that the user has passed. */
+  readonly config?: unknown;
   readonly hooks?: readonly StoredHook[];
 }
 
@@ -106,11 +108,15 @@ function readFailedTest(hook: StoredHook, deployedAt = ""): ReleaseObject["faile
 }
 
 /** A release is JSON, compressed and in base64. A Secret adds its own layer of base64. */
-function decode(kind: string, { data }: ConfigObject): HelmRelease {
+export function unpackRelease(kind: string, { data }: ConfigObject): StoredRelease {
+  const stored = kind === "Secret" ? atob(data?.release ?? "") : (data?.release ?? "");
+  const json = gunzipSync(Buffer.from(stored, "base64"), { maxOutputLength: MAX_RELEASE_BYTES });
+  return JSON.parse(json.toString());
+}
+
+function decode(kind: string, record: ConfigObject): HelmRelease {
   try {
-    const stored = kind === "Secret" ? atob(data?.release ?? "") : (data?.release ?? "");
-    const json = gunzipSync(Buffer.from(stored, "base64"), { maxOutputLength: MAX_RELEASE_BYTES });
-    const { info, manifest = "", hooks = [] }: StoredRelease = JSON.parse(json.toString());
+    const { info, manifest = "", hooks = [] } = unpackRelease(kind, record);
     const objects = [
       ...manifest.split(/^---(?=\s|$)/m).flatMap(identify),
       ...hooks.flatMap((hook) =>

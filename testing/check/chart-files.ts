@@ -27,13 +27,17 @@ export const parseChartFile = async (content: Buffer): Promise<ChartFile> =>
 export const readOptional = (folder: string, name: string): Promise<Buffer> =>
   readFile(path.join(folder, name)).catch(() => Buffer.alloc(0));
 
-/** Whether a file that `files` selects, or a packed dependency, may match. A tar archive has its files as plain text. */
-export async function mayContain(folder: string, files: string, pattern: RegExp): Promise<boolean> {
+/** Yields the files that `files` selects, and each packed dependency, or undefined for one that cannot be unpacked. */
+export async function* readChartTexts(folder: string, files: string): AsyncGenerator<string | undefined> {
   for await (const file of glob([files, "**/*.tgz"], { cwd: folder })) {
     const bytes = await readOptional(folder, file);
     const unpack = () => gunzipSync(bytes, { maxOutputLength: MAX_ARCHIVE_BYTES });
-    const text = (file.endsWith(".tgz") ? unlessThrows(unpack) : bytes)?.toString("latin1");
-    if (text === undefined || pattern.test(text)) return true;
+    yield (file.endsWith(".tgz") ? unlessThrows(unpack) : bytes)?.toString("latin1");
   }
+}
+
+/** Whether a file that `files` selects, or a packed dependency, may match. A tar archive has its files as plain text. */
+export async function mayContain(folder: string, files: string, pattern: RegExp): Promise<boolean> {
+  for await (const text of readChartTexts(folder, files)) if (text === undefined || pattern.test(text)) return true;
   return false;
 }

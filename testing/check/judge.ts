@@ -17,6 +17,7 @@ import {
 } from "./needs.js";
 import { listNodeNeeds } from "./nodes.js";
 import type { ObservedFinding, PathReport, Rehearsal } from "./record.js";
+import { adaptToRecording } from "./recording-report.js";
 import { reportRemovals } from "./removal-findings.js";
 import { listRemovals, type Removal } from "./removals.js";
 import { listProvisionerNeeds } from "./stand-ins.js";
@@ -51,7 +52,7 @@ function listSteps(
   else if (formerPath) names.push(`was ${formerPath} in ${against}`);
   else if (against && current && !old && !reason) names.push(`new since ${against}`);
   if (!rehearsal?.steps.length) return names;
-  if (old) names.push(`installed ${against}`);
+  if (old) names.push(`${old.recording ? "loaded" : "installed"} ${against}`);
   if (rehearsal.replaced.length > 0) names.push(`replaced ${formatList(rehearsal.replaced.map(formatTarget))}`);
   for (const { step, refusals } of rehearsal.steps)
     names.push(refusals.length > 0 ? `${describeStep(step)} (failed)` : describeStep(step));
@@ -233,7 +234,7 @@ function isIncomplete({ unit: { findings, rehearsal }, reason }: Assessment): bo
 export function judge(units: readonly CheckedUnit[], policy: Policy): PathReport[] {
   const assessments = units.map((unit) => assess(unit, policy));
   const allowed = new Allowances(policy.allowances, assessments);
-  const reports = assessments.map((assessment) => report(assessment, allowed, policy));
+  const reports = assessments.map((each) => adaptToRecording(report(each, allowed, policy), each.unit.old?.recording));
   if (assessments.some(isIncomplete)) return reports;
 
   // These belong to no unit, so the first one carries them.

@@ -53,7 +53,7 @@ function listNamedBy(item: DefinedObject, revision: RenderedRevision): NamedNeed
   }));
 }
 
-const listNamed = (revision: RenderedRevision): NamedNeed[] =>
+export const listNamed = (revision: RenderedRevision): NamedNeed[] =>
   revision.objects.flatMap((item) => listNamedBy(item, revision));
 
 export const mentions = ({ object }: DefinedObject, name: string): boolean =>

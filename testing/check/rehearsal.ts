@@ -20,6 +20,8 @@ import { isCustom, listForeignObjects, nameOf } from "./needs.js";
 import { planNodePools } from "./nodes.js";
 import { Observer } from "./observer.js";
 import type { Rehearsal, Step, StepOutcome, StepRecord } from "./record.js";
+import { loadRecording } from "./recording-load.js";
+import { rehearseOnRecording } from "./recording-rehearsal.js";
 import { StandIns } from "./stand-ins.js";
 import { describeStep } from "./steps.js";
 import type { FileFinding, PathCheckOptions, PathRun, RenderedChart, RenderedRevision, RenderedUnit } from "./types.js";
@@ -84,7 +86,8 @@ async function runTests(installer: Installer, { chart, namespace, objects }: Ren
 
 /** A failed test of the old revision is an observation, because that revision is installed nevertheless. */
 async function installOld({ installer, observer }: Stage, old: RenderedRevision): Promise<StepOutcome> {
-  const installed = await observer.observe(installer.cluster, await install(installer, old));
+  const refusals = await (old.recording ? loadRecording(installer, old, old.recording) : install(installer, old));
+  const installed = await observer.observe(installer.cluster, refusals);
   if (installed.refusals.length > 0 || !hasTests(old)) return installed;
 
   // The pods of these tests must not appear in later reports.
@@ -159,7 +162,7 @@ async function runSteps(
   return { steps, inventories };
 }
 
-export async function rehearse(
+async function rehearseOnce(
   { scratch, options }: PathRun,
   {
     path,
@@ -170,7 +173,7 @@ export async function rehearse(
   }: RenderedUnit & { readonly current: RenderedRevision },
 ): Promise<Rehearsal> {
   const revisions = old ? [current, old] : [current];
-  const standIns = new StandIns();
+  const standIns = new StandIns(old?.recording);
   await using cluster = await startRehearsalCluster(revisions.toReversed(), options.cluster, standIns);
   // Unless the user has named a platform, its classes are only stand-ins, which must not refuse anything.
   for (const { metadata } of options.cluster.environment ? [] : await cluster.list("storageclasses"))
@@ -193,4 +196,10 @@ export async function rehearse(
     replaced: old ? listReplaced(current, old).map((item) => nameOf(item, old)) : [],
     withoutSchema: current.objects.filter((item) => isCustom(item) && standIns.hasCrdFor(item)),
   };
+}
+
+export function rehearse(run: PathRun, unit: RenderedUnit & { readonly current: RenderedRevision }): Promise<Rehearsal> {
+  const { old } = unit;
+  if (!old?.recording) return rehearseOnce(run, unit);
+  return rehearseOnRecording(run, unit, { ...old, recording: old.recording }, rehearseOnce);
 }

@@ -1,9 +1,9 @@
 /** Client-side apply copies an object into one of its annotations, which may have only 256 KiB together. Pure. */
 import { stringifyLossless } from "../../api/machinery/exact.js";
+import { LAST_APPLIED } from "../../cluster/manifests/recording-file.js";
 import type { DefinedObject } from "./types.js";
 
 const MAX_ANNOTATION_BYTES = 256 * 1024;
-const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
 export function needsServerSideApply(
   { object, written = object }: DefinedObject,

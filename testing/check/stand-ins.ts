@@ -8,15 +8,17 @@ import type { Cluster } from "../../cluster/cluster.js";
 import { HOST_PATH_PROVISIONER } from "../../controllers/volume/classes.js";
 import { findDriverModel } from "../../controllers/volume/driver/models.js";
 import { formatObject, keyOfObject } from "../../diagnosis/findings/finding.js";
+import { claimRefOf } from "../../diagnosis/objects/volumes.js";
 import { exampleOf } from "./api-versions.js";
 import { STAND_IN_VALUE } from "./manifests.js";
 import { indexOf, listForeignObjects, listNeeds, nameOf, typeOf } from "./needs.js";
+import type { RecordedState } from "./recording-state.js";
 import type { ClusterNeed, DefinedObject, NamedNeed, RenderedRevision } from "./types.js";
 
 /** A controller, a hook or a StatefulSet may yet create these, so they are supplied only if that has not happened. */
 const MAY_BE_CREATED = /^(Secret|ConfigMap|PersistentVolumeClaim)$/;
 /** mockube's platform may have these, whereas a cluster that gets them from the path does not. */
-const PLATFORM_OBJECT =
+export const PLATFORM_OBJECT =
   /^(APIService|StorageClass|CSIDriver|IngressClass|GatewayClass)\/|\/system:aggregated-metrics-reader$/;
 const SIZE = { storage: "1Gi" };
 const ISSUER = { apiVersion: "cert-manager.io/v1", spec: { selfSigned: {} } };
@@ -77,6 +79,8 @@ export class StandIns {
   /** What the revision has turned out to create after all. */
   private readonly created = new Set<string>();
 
+  constructor(private readonly recording?: RecordedState) {}
+
   has = (object: NamedObject): boolean => this.supplied.has(keyOfObject(object));
 
   /** A change of an invented value says nothing about the real one. */
@@ -88,9 +92,13 @@ export class StandIns {
   /** The needs of the latest revision. */
   listUnmet = (): NamedNeed[] => this.needs.filter((need) => need.createdBy || !this.created.has(keyOfObject(need)));
 
-  /** A simulated program would fail on an invented password or configuration, so such a pod runs none. */
-  feeds = ({ metadata: { namespace }, spec }: Pod): boolean =>
-    configReferences(spec).some(({ kind, name }) => this.invented.has(keyOfObject({ kind, namespace, name })));
+  /** A simulated program would fail on an invented password or configuration, or without its data, so such a pod runs none. */
+  feeds = ({ metadata: { namespace }, spec }: Pod): boolean => {
+    const claims = (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
+    const lacksData = claims.some((name) => this.recording?.opaqueClaims?.has(keyOfObject(claimRefOf(namespace, name))));
+    const isInvented = ({ kind, name }: NamedObject) => this.invented.has(keyOfObject({ kind, namespace, name }));
+    return lacksData || configReferences(spec).some(isInvented);
+  };
 
   /** Supplies what a revision needs before it is installed, and removes the stand-ins that it defines. */
   async prepare(cluster: Cluster, revision: RenderedRevision): Promise<void> {
@@ -101,9 +109,9 @@ export class StandIns {
         .handle({ add: (claim) => void this.supplyVolume(cluster, claim as PersistentVolumeClaim).catch(() => {}) });
     const former = this.revision ? indexOf(this.revision) : new Map();
     this.revision = revision;
-    this.needs = listNeeds(revision);
+    this.needs = listNeeds(revision).filter((need) => !this.recording?.withoutStandIn.has(keyOfObject(need)));
     for (const [key, item] of indexOf(revision)) {
-      const isPlatforms = PLATFORM_OBJECT.test(key) && !former.has(key);
+      const isPlatforms = PLATFORM_OBJECT.test(key) && !former.has(key) && !this.recording?.withoutStandIn.has(key);
       const standIn = isPlatforms ? nameOf(item, revision) : this.supplied.get(key);
       this.supplied.delete(key);
       if (item.hasInventedValues) this.invented.add(key);
@@ -148,7 +156,7 @@ export class StandIns {
   private async supply(cluster: Cluster, need: ClusterNeed): Promise<boolean> {
     const { kind, namespace, name, keys = [] } = need;
     const key = keyOfObject(need);
-    if (!Object.hasOwn(BODIES, kind)) return false;
+    if (!Object.hasOwn(BODIES, kind) || this.recording?.withoutStandIn.has(key)) return false;
     const exists = await cluster.get(formatObject(need), { namespace }).then(
       () => true,
       () => false,
@@ -175,6 +183,7 @@ export class StandIns {
     );
     for (const [type, items] of Map.groupBy(listForeignObjects(objects), typeOf)) {
       if (served.includes(type) && !this.versions.has(type)) continue;
+      if (this.recording && !this.recording.typesWithoutCrd.has(type)) continue;
       const versions = [
         ...new Set([...(this.versions.get(type) ?? []), ...items.map(({ object }) => object.apiVersion.split("/")[1])]),
       ];

@@ -3,6 +3,7 @@ import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { ClusterOptions } from "../../cluster/options/index.js";
 import type { Finding } from "../../diagnosis/findings/finding.js";
+import type { RecordedState } from "./recording-state.js";
 
 export interface PathCheckOptions {
   /** A Git revision, an old copy or archive of the path, the root of another checkout, or the recording of a cluster. */
@@ -73,6 +74,8 @@ export interface RenderedRevision {
   /** For the objects that name none. */
   readonly namespace: string;
   readonly chart?: RenderedChart;
+  /** Set for an old revision that is loaded from the recording of a cluster, instead of being installed. */
+  readonly recording?: RecordedState;
 }
 
 export interface FileFinding extends Finding {
