@@ -234,7 +234,7 @@ function isIncomplete({ unit: { findings, rehearsal }, reason }: Assessment): bo
 export function judge(units: readonly CheckedUnit[], policy: Policy): PathReport[] {
   const assessments = units.map((unit) => assess(unit, policy));
   const allowed = new Allowances(policy.allowances, assessments);
-  const reports = assessments.map((each) => adaptToRecording(report(each, allowed, policy), each.unit.old?.recording));
+  const reports = assessments.map((each) => adaptToRecording(report(each, allowed, policy), each.unit));
   if (assessments.some(isIncomplete)) return reports;
 
   // These belong to no unit, so the first one carries them.

@@ -208,6 +208,8 @@ export interface Rehearsal {
   readonly inventories?: { readonly before: Inventory; readonly after: Inventory } | undefined;
   /** The custom objects whose CRD is a stand-in. */
   readonly withoutSchema: readonly DefinedObject[];
+  /** The objects of a recording that the rehearsal had to do without. */
+  readonly unloaded?: readonly NamedObject[];
 }
 
 /** The result of the third step. */

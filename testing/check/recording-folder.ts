@@ -3,7 +3,12 @@ import path from "node:path";
 import { groupOf } from "../../api/kinds/kind.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { type ManifestObject, type ManifestReader, openManifests } from "../../cluster/manifests/read.js";
-import type { RecordedEntry, RecordedKind, RecordingFile, RecordingScope } from "../../cluster/manifests/recording-file.js";
+import type {
+  RecordedEntry,
+  RecordedKind,
+  RecordingFile,
+  RecordingScope,
+} from "../../cluster/manifests/recording-file.js";
 import { ignoreMissing } from "../../host/files/missing.js";
 import { NoVerdictError } from "./types.js";
 

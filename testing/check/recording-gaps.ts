@@ -1,6 +1,7 @@
 /** Says what a recording cannot tell, and what a rehearsal leaves out of it. Pure. */
-import { pluralize } from "../../diagnosis/check/report.js";
+
 import type { ManifestObject } from "../../cluster/manifests/read.js";
+import { pluralize } from "../../diagnosis/check/report.js";
 import { formatList, formatTarget, keyOfObject } from "../../diagnosis/findings/finding.js";
 import { WORKLOADS } from "../../diagnosis/objects/workloads.js";
 import type { ObjectName, Recording, RecordingGap } from "./recording-folder.js";
@@ -34,8 +35,11 @@ export function assertRecorded(
     const isOptional = gap === "cluster scope" || (gap === "kind" && object.kind === "Secret");
     const mayLoseData = HOLDS_DATA.has(object.kind) && !kept.has(keyOfObject(object));
     if (!isOptional || mayLoseData) {
-      const recorded = gap === "namespace" ? `. It has the namespaces: ${formatList(recording.scope.namespaces ?? [])}` : "";
-      throw new NoVerdictError(`${recording.folder} does not cover ${formatTarget(object)}${recorded}\n${ADVICE[gap](object)}`);
+      const recorded =
+        gap === "namespace" ? `. It has the namespaces: ${formatList(recording.scope.namespaces ?? [])}` : "";
+      throw new NoVerdictError(
+        `${recording.folder} does not cover ${formatTarget(object)}${recorded}\n${ADVICE[gap](object)}`,
+      );
     }
     unknown.push(object);
   }
@@ -62,10 +66,12 @@ export function listOmissions(
   const callers = countOthers(CALLERS);
 
   const omissions = [`the nodes of ${folder}${workloads > 0 ? `, and ${pluralize(workloads, "other workload")}` : ""}`];
-  if (callers > 0) omissions.push(`the webhooks and APIServices of ${folder} (${callers}), which may refuse or change objects`);
+  if (callers > 0)
+    omissions.push(`the webhooks and APIServices of ${folder} (${callers}), which may refuse or change objects`);
   if (unread.length > 0) omissions.push(`the kinds that ${folder} does not cover: ${unread.join(", ")}`);
   if (loaded.some(({ object }) => object.kind === "PersistentVolumeClaim"))
     omissions.push("the files on the recorded volumes, and the limits of their drivers");
-  if (hasInventedVolumes) omissions.push(`the reclaim policy of the volumes that ${folder} lacks, which counts as Delete`);
+  if (hasInventedVolumes)
+    omissions.push(`the reclaim policy of the volumes that ${folder} lacks, which counts as Delete`);
   return omissions;
 }

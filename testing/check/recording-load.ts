@@ -8,6 +8,7 @@ import type { ManifestObject } from "../../cluster/manifests/read.js";
 import { formatObject, formatTarget, keyOfObject } from "../../diagnosis/findings/finding.js";
 import type { Installer } from "./install.js";
 import { nameOfRecorded } from "./recording-folder.js";
+import { SHARED_DRIVER_OBJECT } from "./recording-stand-ins.js";
 import type { RecordedState } from "./recording-state.js";
 import { PLATFORM_OBJECT } from "./stand-ins.js";
 import { NoVerdictError, type RenderedRevision } from "./types.js";
@@ -20,17 +21,33 @@ async function removePlatformObjects(cluster: Cluster, { own, hasClasses }: Reco
   for (const { metadata } of hasClasses ? await cluster.list("storageclasses") : [])
     await cluster.delete(`storageclass/${metadata.name}`);
   for (const name of own.map(nameOfRecorded))
-    if (PLATFORM_OBJECT.test(keyOfObject(name))) await cluster.delete(formatObject(name)).catch(ignoreErrors(isNotFound));
+    if (PLATFORM_OBJECT.test(keyOfObject(name)))
+      await cluster.delete(formatObject(name)).catch(ignoreErrors(isNotFound));
 }
 
-/** Without one of the objects, the upgrade could pass although the recorded cluster would refuse it. */
-async function importAll(cluster: Cluster, items: readonly ManifestObject[]): Promise<void> {
+/** Without these, a loss of data would go unnoticed, or a kind would seem to be missing. */
+const INDISPENSABLE_KINDS = new Set([
+  "PersistentVolumeClaim",
+  "PersistentVolume",
+  "StorageClass",
+  "CustomResourceDefinition",
+]);
+
+/** Returns the keys of the surroundings that were refused. A cluster can have objects that it would not accept again. */
+async function importAll(cluster: Cluster, { own, surroundings, onUnloaded }: RecordedState): Promise<Set<string>> {
+  const ownKeys = new Set(own.map(nameOfRecorded).map(keyOfObject));
   const refusals: string[] = [];
+  const unloaded = new Set<string>();
+  function onRefused(item: ManifestObject, message: string): void {
+    const name = nameOfRecorded(item);
+    if (ownKeys.has(keyOfObject(name)) || INDISPENSABLE_KINDS.has(name.kind))
+      refusals.push(`the recorded ${formatTarget(name)} cannot be loaded: ${message}`);
+    unloaded.add(keyOfObject(name));
+    onUnloaded?.(name);
+  }
   const client = createJsonApiClient({ url: cluster.url, ca: cluster.ca, token: cluster.token, proxy: false });
   try {
-    const onRefused = (item: ManifestObject, message: string): void =>
-      void refusals.push(`the recorded ${formatTarget(nameOfRecorded(item))} cannot be loaded: ${message}`);
-    await importInto(client, items, { onRefused });
+    await importInto(client, [SHARED_DRIVER_OBJECT, ...own, ...surroundings], { onRefused });
   } finally {
     client.close();
   }
@@ -38,11 +55,12 @@ async function importAll(cluster: Cluster, items: readonly ManifestObject[]): Pr
     throw new NoVerdictError(
       `${refusals[0]}\nChoose the cluster's version and gates with --kubernetes-version and --feature-gates, or delete that file from the recording`,
     );
+  return unloaded;
 }
 
 /** Lowers the limits by what the workloads that are not loaded use, so that the quota has as much room as it had. */
-async function chargeOtherWorkloads(cluster: Cluster, { surroundings }: RecordedState): Promise<void> {
-  for (const item of surroundings) {
+async function chargeOtherWorkloads(cluster: Cluster, loaded: readonly ManifestObject[]): Promise<void> {
+  for (const item of loaded) {
     const used = item.exported?.details?.used;
     if (!used) continue;
     const name = nameOfRecorded(item);
@@ -62,10 +80,11 @@ export async function loadRecording(
 ): Promise<[]> {
   await removePlatformObjects(cluster, recording);
   await standIns.prepare(cluster, old);
-  await importAll(cluster, [...recording.own, ...recording.surroundings]);
+  const unloaded = await importAll(cluster, recording);
   await cluster.time.advance(CREATION_MS);
   await standIns.complete(cluster);
   await cluster.time.advance(CREATION_MS);
-  await chargeOtherWorkloads(cluster, recording);
+  const loaded = recording.surroundings.filter((item) => !unloaded.has(keyOfObject(nameOfRecorded(item))));
+  await chargeOtherWorkloads(cluster, loaded);
   return [];
 }

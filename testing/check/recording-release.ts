@@ -56,7 +56,9 @@ const statusOf = ({ object }: ManifestObject): string | undefined => object.meta
 
 /** Helm upgrades from the last revision that was deployed, or else from the latest. Source: its pkg/action/upgrade.go. */
 export async function readRelease(recording: Recording, release: string, namespace: string): Promise<RecordedRelease> {
-  const history = listRecords(recording).filter((each) => each.release === release && each.entry.namespace === namespace);
+  const history = listRecords(recording).filter(
+    (each) => each.release === release && each.entry.namespace === namespace,
+  );
   const all = await recording.read(history.map(({ entry }) => entry));
   const [latest] = all;
   if (!latest) throw explainAbsence(recording, release, namespace);

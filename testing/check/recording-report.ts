@@ -3,10 +3,11 @@ import { isRecord, stringifyLossless } from "../../api/machinery/exact.js";
 import type { ManifestObject } from "../../cluster/manifests/read.js";
 import { maskValuesOf } from "../../diagnosis/containers/secret-masking.js";
 import { FINDINGS, type FindingCode } from "../../diagnosis/findings/codes.js";
-import type { PathReport } from "./record.js";
+import { formatList, formatTarget } from "../../diagnosis/findings/finding.js";
+import type { PathReport, Rehearsal } from "./record.js";
 import type { RecordedState } from "./recording-state.js";
 import { decodeSecret } from "./secret-values.js";
-import type { FileFinding, RenderedRevision } from "./types.js";
+import type { FileFinding, RenderedRevision, RenderedUnit } from "./types.js";
 
 type PrivateValues = RecordedState["privateValues"];
 
@@ -52,14 +53,24 @@ function createMask({ ofRelease, ofSecrets }: PrivateValues): (text: string) => 
 }
 
 /** Masks the private values in all that can quote a recorded object. */
-export function adaptToRecording(report: PathReport, recording: RecordedState | undefined): PathReport {
-  if (!recording) return report;
-  const mask = createMask(recording.privateValues);
+export function adaptToRecording(
+  report: PathReport,
+  { old, rehearsal }: Pick<RenderedUnit, "old"> & { readonly rehearsal?: Rehearsal | undefined },
+): PathReport {
+  if (!old?.recording) return report;
+  const mask = createMask(old.recording.privateValues);
+  const unloaded = formatList(rehearsal?.unloaded?.map(formatTarget) ?? []);
+  const notChecked = report.notChecked.map((part) => (part.file ? { ...part, what: mask(part.what) } : part));
+  if (unloaded) notChecked.push({ what: `the recorded ${unloaded}, which mockube refuses` });
   const maskFinding = (finding: FileFinding): FileFinding => ({
     ...finding,
     message: mask(finding.message),
     fix: mask(finding.fix),
-    steps: finding.steps?.map((step) => ({ ...step, text: mask(step.text), command: step.command && mask(step.command) })),
+    steps: finding.steps?.map((step) => ({
+      ...step,
+      text: mask(step.text),
+      command: step.command && mask(step.command),
+    })),
     log: finding.log?.map(mask),
   });
   return {
@@ -72,7 +83,7 @@ export function adaptToRecording(report: PathReport, recording: RecordedState | 
     })),
     // The recording has answered that question.
     needs: report.needs.filter(({ kind }) => kind !== "CustomResourceDefinition"),
-    notChecked: report.notChecked.map((part) => (part.file ? { ...part, what: mask(part.what) } : part)),
+    notChecked,
   };
 }
 
@@ -102,6 +113,8 @@ export function withoutRecordedValues(report: PathReport): PathReport {
       images: change.images?.map((image) => ({ ...image, from: image.from && "(recorded)" })),
     })),
     // A part with a file can quote what a test has printed.
-    notChecked: report.notChecked.map((part) => (part.file ? { ...part, what: "what the command's output lists" } : part)),
+    notChecked: report.notChecked.map((part) =>
+      part.file ? { ...part, what: "what the command's output lists" } : part,
+    ),
   };
 }

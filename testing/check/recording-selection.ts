@@ -1,7 +1,9 @@
 /** Selects what an upgrade would meet in a recorded cluster, besides its own objects. Other workloads stay out. */
 import { type ConventionalObject, isKind } from "../../api/kinds/conventions.js";
 import { groupOf } from "../../api/kinds/kind.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../api/kinds/schema/api/core.v1.js";
+import { stringifyLossless } from "../../api/machinery/exact.js";
 import { isWebhook } from "../../cluster/manifests/dependencies.js";
 import type { ManifestObject } from "../../cluster/manifests/read.js";
 import type { RecordedEntry } from "../../cluster/manifests/recording-file.js";
@@ -12,6 +14,7 @@ import { isCustom, listNamed, nameOf } from "./needs.js";
 import { nameOfRecorded, type Recording } from "./recording-folder.js";
 import { isReleaseRecord } from "./recording-release.js";
 import { decodeBuiltIn, fieldOf } from "./references.js";
+import { decodeSecret } from "./secret-values.js";
 import type { RenderedChart, RenderedRevision } from "./types.js";
 
 const ADMISSION_POLICIES = ["ValidatingAdmissionPolicy", "MutatingAdmissionPolicy"];
@@ -24,8 +27,8 @@ export const AMBIENT_KINDS = [
   "PriorityClass",
   ...ADMISSION_POLICIES.flatMap((kind) => [kind, `${kind}Binding`]),
 ];
-/** A Service would lack its pods, and an issuer its authority. */
-const UNLOADED_NEEDS = new Set(["Service", "Issuer", "ClusterIssuer"]);
+/** These would have to reach their authority, so they get a stand-in. */
+const UNLOADED_NEEDS = new Set(["Issuer", "ClusterIssuer"]);
 
 /** Both revisions, and the namespaces of their objects. */
 interface Footprint {
@@ -51,7 +54,8 @@ function listTemplateClaims(recording: Recording, { revisions, namespaces }: Foo
       const set = item.object.kind === "StatefulSet" ? decodeBuiltIn(item) : undefined;
       if (!set || !isKind(set, "StatefulSet")) continue;
       const { namespace, name } = nameOf(item, revision);
-      for (const { metadata } of set.spec?.volumeClaimTemplates ?? []) stems.add(`${namespace}/${metadata?.name}-${name}`);
+      for (const { metadata } of set.spec?.volumeClaimTemplates ?? [])
+        stems.add(`${namespace}/${metadata?.name}-${name}`);
     }
   const claims = recording.list(["PersistentVolumeClaim"], namespaces);
   return claims.filter(({ namespace, name }) => stems.has(`${namespace}/${/^(.*)-\d+$/.exec(name)?.[1]}`));
@@ -78,6 +82,18 @@ async function readPortOwners(recording: Recording, { objects }: RenderedRevisio
   return recorded.filter((item) => nodePortsOf(specOf(item)).some((port) => wanted.has(port)));
 }
 
+/** Lists the Services whose names the objects have anywhere, as in a variable, a command or a configuration file. */
+function listMentionedServices(recording: Recording, objects: readonly ApiObject[], { namespaces }: Footprint) {
+  const texts = objects.map((object) =>
+    object.kind === "Secret" ? [...decodeSecret(object).values()].join() : stringifyLossless(object),
+  );
+  const hosts = texts.flatMap((text) => text.replaceAll(/\\[nt]/g, " ").match(/[a-z\d][a-z\d.-]*/g) ?? []);
+  const mentioned = new Set(hosts.map((host) => host.split(".", 2).join(".")));
+  const isMentioned = ({ namespace = "", name }: RecordedEntry): boolean =>
+    mentioned.has(`${name}.${namespace}`) || (namespaces.has(namespace) && mentioned.has(name));
+  return recording.list(["Service"]).filter(isMentioned);
+}
+
 /** Matches the kind, the namespace and the name of a `lookup`, as far as they are literals. */
 const LOOKUP = /\blookup\s+(?:"[^"]*"|\([^()]*\)|\S+)\s+(?:"(\w+)"|\S+)\s+(?:"([\w-]*)"|\S+)(?:\s+"([^"]+)")?/g;
 /** Charts pass the kind of these to a helper. */
@@ -89,7 +105,8 @@ function listLookups(recording: Recording, text: string, { namespaces }: Footpri
   return [...calls.values()].flatMap(([, kind, namespace, name]) =>
     recording.entries.filter((entry) => {
       const hasKind = kind ? entry.kind === kind : USUAL_LOOKUPS.includes(entry.kind);
-      const isInReach = !entry.namespace || (namespace ? entry.namespace === namespace : namespaces.has(entry.namespace));
+      const isInReach =
+        !entry.namespace || (namespace ? entry.namespace === namespace : namespaces.has(entry.namespace));
       return hasKind && isInReach && (!name || entry.name === name);
     }),
   );
@@ -97,7 +114,10 @@ function listLookups(recording: Recording, text: string, { namespaces }: Footpri
 
 /** These would run pods, call a server, or need a kubelet. */
 const isInert = (entry: RecordedEntry): boolean =>
-  !WORKLOADS.has(entry.kind) && entry.kind !== "Node" && !isWebhook({ ...entry, metadata: {} }) && !isReleaseRecord(entry);
+  !WORKLOADS.has(entry.kind) &&
+  entry.kind !== "Node" &&
+  !isWebhook({ ...entry, metadata: {} }) &&
+  !isReleaseRecord(entry);
 
 /** Returns what the templates may look up, and the CRDs that they may ask `.Capabilities` for. */
 async function listChartInputs(recording: Recording, chart: RenderedChart, footprint: Footprint) {
@@ -125,8 +145,8 @@ async function readVolumes(recording: Recording, items: readonly ManifestObject[
   // A provisioner names a volume after its claim, so only the others are worth reading.
   const handMade = recording.list(["PersistentVolume"]).filter(({ name }) => mayClaim && !name.startsWith("pvc-"));
   const isFree = ({ object }: ManifestObject): boolean => {
-    const { namespace, name = "" } = (object as PersistentVolume).spec?.claimRef ?? {};
-    return !recording.find({ kind: "PersistentVolumeClaim", namespace, name });
+    const { namespace, name = "", uid } = (object as PersistentVolume).spec?.claimRef ?? {};
+    return !uid && !recording.find({ kind: "PersistentVolumeClaim", namespace, name });
   };
   return [...bound, ...(await recording.read(handMade)).filter(isFree)];
 }
@@ -148,18 +168,23 @@ export async function selectSurroundings(
   const footprint = { revisions, namespaces: listNamespaces(revisions) };
   const needs = revisions.flatMap(listNamed).filter(({ kind }) => !UNLOADED_NEEDS.has(kind));
   const ambient = await recording.read(recording.list(AMBIENT_KINDS, footprint.namespaces));
+  const needed = await recording.read(needs.map((need) => recording.find(need)));
   const named = await recording.read([
-    ...needs.map((need) => recording.find(need)),
     // Its pull secrets are added to the pods.
-    ...[...footprint.namespaces].map((namespace) => recording.find({ kind: "ServiceAccount", namespace, name: "default" })),
+    ...[...footprint.namespaces].map((namespace) =>
+      recording.find({ kind: "ServiceAccount", namespace, name: "default" }),
+    ),
     ...listTemplateClaims(recording, footprint),
     ...listPolicyParameters(recording, ambient, footprint),
     ...(current.chart ? await listChartInputs(recording, current.chart, footprint) : []),
   ]);
+  const configuration = [...current.objects, ...old.objects, ...needed].map(({ object }) => object);
   const items = [
     ...own,
     ...ambient,
+    ...needed,
     ...named,
+    ...(await recording.read(listMentionedServices(recording, configuration, footprint))),
     ...(await readAutoscalers(recording, footprint)),
     ...(await readPortOwners(recording, current)),
   ];

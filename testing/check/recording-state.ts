@@ -1,4 +1,5 @@
 /** What a rehearsal takes from the recording of a cluster. The sets have the keys of `keyOfObject`. */
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { ManifestObject } from "../../cluster/manifests/read.js";
 
 export interface RecordedState {
@@ -23,4 +24,6 @@ export interface RecordedState {
   readonly privateValues: { readonly ofRelease: readonly string[]; readonly ofSecrets: readonly string[] };
   /** The claims whose pods run no simulated program. */
   readonly opaqueClaims?: ReadonlySet<string>;
+  /** Gets each of the surroundings that the rehearsal's cluster has refused. */
+  onUnloaded?(object: NamedObject): void;
 }

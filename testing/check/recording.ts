@@ -16,17 +16,11 @@ import { assertRecorded, listOmissions } from "./recording-gaps.js";
 import { listOtherValues, type RecordedRelease, readGivenValues, readRelease } from "./recording-release.js";
 import { listPrivateValues } from "./recording-report.js";
 import { findCrd, listNamespaces, selectSurroundings } from "./recording-selection.js";
-import { adaptSurrounding, inventVolumes } from "./recording-stand-ins.js";
+import { adaptSurrounding, inventBackends, inventVolumes } from "./recording-stand-ins.js";
 import type { RecordedState } from "./recording-state.js";
 import { fieldOf } from "./references.js";
 import { openSources } from "./sources.js";
-import {
-  type DefinedObject,
-  NoVerdictError,
-  type PathRun,
-  type RenderedRevision,
-  type RenderedUnit,
-} from "./types.js";
+import { type DefinedObject, NoVerdictError, type PathRun, type RenderedRevision, type RenderedUnit } from "./types.js";
 
 export function isRecording(against: string | undefined): boolean {
   return against !== undefined && existsSync(path.join(against, RECORDING_FILE));
@@ -97,14 +91,19 @@ function assertInstalled(recording: Recording, current: RenderedRevision, own: r
 /** A bound claim works without its class, so only the rehearsal can tell whether the absence of these matters. */
 const STORAGE_NEEDS = new Set(["StorageClass", "PersistentVolume"]);
 
-function classifyNeeds(recording: Recording, revisions: readonly RenderedRevision[], loaded: readonly ManifestObject[]) {
+function classifyNeeds(
+  recording: Recording,
+  revisions: readonly RenderedRevision[],
+  loaded: readonly ManifestObject[],
+) {
   const withoutStandIn = new Set(loaded.map((item) => keyOfObject(nameOfRecorded(item))));
   const metNeeds = new Set<string>();
   const missingNeeds = new Set<string>();
   for (const need of revisions.flatMap(listNeeds)) {
     const key = keyOfObject(need);
     const isInEveryNamespace = need.kind === "ServiceAccount" && need.name === "default";
-    if (recording.find(need) || isInEveryNamespace) metNeeds.add(key);
+    const isInhabited = need.kind === "Namespace" && recording.entries.some(({ namespace }) => namespace === need.name);
+    if (recording.find(need) || isInEveryNamespace || isInhabited) metNeeds.add(key);
     else if (!recording.findKind(need) || recording.findGap(need)) continue;
     else if (STORAGE_NEEDS.has(need.kind)) withoutStandIn.add(key);
     else missingNeeds.add(key);
@@ -115,7 +114,9 @@ function classifyNeeds(recording: Recording, revisions: readonly RenderedRevisio
 function describeApis(recording: Recording, revisions: readonly RenderedRevision[]) {
   const { kinds, unreadApis } = recording.scope;
   const custom = revisions.flatMap(({ objects }) => objects.filter(isCustom));
-  const mayBeServed = custom.filter(({ object }) => recording.findKind(object) || unreadApis.includes(object.apiVersion));
+  const mayBeServed = custom.filter(
+    ({ object }) => recording.findKind(object) || unreadApis.includes(object.apiVersion),
+  );
   return {
     groups: new Set([...kinds.map(({ apiVersion }) => apiVersion), ...unreadApis].map(groupOf)),
     typesWithoutCrd: new Set(mayBeServed.filter(({ object }) => !findCrd(recording, object)).map(typeOf)),
@@ -162,7 +163,7 @@ async function addRecordedRevision(
 
   const recorded = await selectSurroundings(recording, current, old, own);
   const invented = inventVolumes([...own, ...recorded]);
-  const surroundings = [...recorded.map(adaptSurrounding), ...invented];
+  const surroundings = [...recorded.map(adaptSurrounding), ...invented, ...inventBackends(recorded, own)];
   const loaded = [...own, ...surroundings];
   const state: RecordedState = {
     own,

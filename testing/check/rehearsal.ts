@@ -198,7 +198,10 @@ async function rehearseOnce(
   };
 }
 
-export function rehearse(run: PathRun, unit: RenderedUnit & { readonly current: RenderedRevision }): Promise<Rehearsal> {
+export function rehearse(
+  run: PathRun,
+  unit: RenderedUnit & { readonly current: RenderedRevision },
+): Promise<Rehearsal> {
   const { old } = unit;
   if (!old?.recording) return rehearseOnce(run, unit);
   return rehearseOnRecording(run, unit, { ...old, recording: old.recording }, rehearseOnce);

@@ -95,7 +95,9 @@ export class StandIns {
   /** A simulated program would fail on an invented password or configuration, or without its data, so such a pod runs none. */
   feeds = ({ metadata: { namespace }, spec }: Pod): boolean => {
     const claims = (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
-    const lacksData = claims.some((name) => this.recording?.opaqueClaims?.has(keyOfObject(claimRefOf(namespace, name))));
+    const lacksData = claims.some((name) =>
+      this.recording?.opaqueClaims?.has(keyOfObject(claimRefOf(namespace, name))),
+    );
     const isInvented = ({ kind, name }: NamedObject) => this.invented.has(keyOfObject({ kind, namespace, name }));
     return lacksData || configReferences(spec).some(isInvented);
   };

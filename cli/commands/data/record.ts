@@ -15,7 +15,9 @@ interface RecordFlags {
 
 export function recordCommand(): Command {
   return new Command("record")
-    .description("copy any Kubernetes cluster to a folder for `mockube up --from` or `mockube check --against`, without changing it")
+    .description(
+      "copy any Kubernetes cluster to a folder for `mockube up --from` or `mockube check --against`, without changing it",
+    )
     .argument("<dir>", "output folder; unrelated files in it are kept")
     .option("--context <name>", "kubeconfig context to read from (default: the current context)")
     .option("--kubeconfig <file>", "kubeconfig to use (default: $KUBECONFIG, or ~/.kube/config)")

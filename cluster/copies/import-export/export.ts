@@ -83,7 +83,8 @@ export async function exportTo(
     // Keep the old files of resources that could not be read.
     shouldKeep: (relativePath) => readFailures.some(({ resource }) => fileBelongsTo(resource, relativePath)),
     // kubectl's copy of an applied Secret has its values.
-    isSecret: (relativePath) => fileBelongsTo("secrets", relativePath) || (hasSecrets && relativePath === RECORDING_FILE),
+    isSecret: (relativePath) =>
+      fileBelongsTo("secrets", relativePath) || (hasSecrets && relativePath === RECORDING_FILE),
     isUncounted: (relativePath) => relativePath === RECORDING_FILE,
   });
   return { ...syncResult, fileCount, readFailures };

@@ -128,9 +128,8 @@ const DRIFTS: readonly Drift[] = [
     old: [app(1)],
     current: [app(2)],
     cause: async ({ cluster }) => {
-
       const { data } = await cluster.get("secret/sh.helm.release.v1.shop.v1");
-      const release = JSON.parse(gunzipSync(Buffer.from(atob(data.release), "base64")).toString());
+      const release = JSON.parse(gunzipSync(Buffer.from(atob(data?.release ?? ""), "base64")).toString());
       const pending = { ...release, version: 2, info: { ...release.info, status: "pending-upgrade" } };
       const labels = { owner: "helm", name: "shop", version: "2", status: "pending-upgrade" };
       const stringData = { release: gzipSync(JSON.stringify(pending)).toString("base64") };
@@ -150,7 +149,8 @@ const DRIFTS: readonly Drift[] = [
 
 describe.skipIf(!hasTool("helm") || !hasTool("kubectl"))("the rehearsal from a recording", () => {
   it.for(DRIFTS)("agrees with $tool after $name", async ({ tool, platform, old, current, cause, error }) => {
-    const filesOf = (objects: readonly object[]) => (tool === "helm" ? chart(objects, "app") : { "app/all.yaml": objects });
+    const filesOf = (objects: readonly object[]) =>
+      tool === "helm" ? chart(objects, "app") : { "app/all.yaml": objects };
     const deploy = tool === "helm" ? "helm upgrade --install shop ./app" : "kubectl apply -f app";
     const production = await startProduction(filesOf(old));
     if (platform) await production.cluster.apply(platform);
