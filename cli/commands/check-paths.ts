@@ -39,7 +39,7 @@ function validate(paths: readonly string[], { against, valuesFiles }: PathCheckR
   if (isRecording(against)) return;
   if (against !== undefined && existsSync(path.join(against, EXPORT_INDEX_FILE)))
     warn(
-      `${against} has no field managers, so it counts as an old copy of the path. To rehearse the upgrade of a cluster, run mockube record again`,
+      `${against} has no field managers, so it counts as an old copy of the path. To rehearse the upgrade of a cluster, record it again`,
     );
   if (against !== undefined && paths.includes("-") && (paths.length > 1 || !existsSync(against)))
     throw new UserError(

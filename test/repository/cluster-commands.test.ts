@@ -50,6 +50,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "testing/check/dependencies.ts": '"helm"',
     "testing/check/install.ts": '"helm", "kubectl"',
     "testing/check/kustomization.ts": '"kubectl", mockube check',
+    "testing/check/recording-release.ts": '"helm"',
     "testing/check/rehearsal.ts": "helm test",
   },
   "It gets its flag later": {
@@ -62,6 +63,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "ui/views/commands.tsx": "kubectl exec, kubectl edit",
   },
   "It is help, which is about no cluster in particular": {
+    "cli/commands/data/record.ts": "mockube check",
     "cli/program.ts":
       'mockube down, mockube down, mockube kubeconfig, "kubectl", mockube kubeconfig, mockube url, mockube url, mockube url, kubectl debug, mockube ui',
     "cli/commands/exec/index.ts": "kubectl get",
@@ -101,6 +103,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "simulation/commands/editors/vi/index.ts": "kubectl exec",
     "storage/sqlite/copy-check.ts": "mockube export",
     "testing/check/judge-configuration.ts": "helm upgrade, kubectl apply",
+    "testing/check/recording-rehearsal.ts": "helm upgrade",
     "testing/load/source.ts": "mockube load",
     "ui/server/routes.ts": "mockube ui, mockube ui",
   },

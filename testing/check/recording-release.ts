@@ -4,7 +4,6 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { isRecord } from "../../api/machinery/exact.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
-import { commandLine } from "../../client/explanations/commands.js";
 import type { ManifestObject } from "../../cluster/manifests/read.js";
 import type { RecordedEntry } from "../../cluster/manifests/recording-file.js";
 import { formatList } from "../../diagnosis/findings/finding.js";
@@ -87,7 +86,7 @@ export async function readGivenValues(scratch: string, { flags }: RenderedChart)
   const command = ["helm", "template", ...flags, "--", "values", folder];
   const { output, error } = await runProgram(scratch, command);
   const encoded = /^encoded: (\S+)/m.exec(output.toString())?.[1];
-  if (!encoded) throw new NoVerdictError(`${commandLine("helm", "template")} cannot read the values: ${error}`);
+  if (!encoded) throw new NoVerdictError(`Helm cannot read the values: ${error}`);
   return JSON.parse(Buffer.from(encoded, "base64").toString());
 }
 

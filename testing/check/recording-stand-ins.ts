@@ -5,9 +5,9 @@ import type { PersistentVolume, PersistentVolumeClaim, Service } from "../../api
 import type { StorageClass } from "../../api/kinds/schema/api/storage.v1.js";
 import { PROVISIONED_BY } from "../../client/disks/disk-identity.js";
 import { translateToCsi } from "../../client/helpers/attachable-volumes.js";
-import { findDriverModel } from "../../controllers/volume/driver/models.js";
 import { isBuiltInKind, isCrd } from "../../cluster/manifests/order.js";
 import type { ManifestObject } from "../../cluster/manifests/read.js";
+import { findDriverModel } from "../../controllers/volume/driver/models.js";
 import { subjectOf, templateOf, WORKLOADS } from "../../diagnosis/objects/workloads.js";
 import { erasesWhenReleased } from "../../diagnosis/storage/fate.js";
 
@@ -59,7 +59,10 @@ function withStandInDisk(volume: PersistentVolume): PersistentVolume {
 
 function withStandInDriver(storageClass: StorageClass): StorageClass {
   const { parameters, allowedTopologies, ...rest } = storageClass;
-  return { ...rest, provisioner: rest.provisioner === NO_PROVISIONER ? NO_PROVISIONER : chooseDriver(rest.provisioner) };
+  return {
+    ...rest,
+    provisioner: rest.provisioner === NO_PROVISIONER ? NO_PROVISIONER : chooseDriver(rest.provisioner),
+  };
 }
 
 function adaptObject(object: ApiObject): ApiObject {

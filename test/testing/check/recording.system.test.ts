@@ -45,7 +45,7 @@ describe.skipIf(!hasTool("helm") || !hasTool("kubectl"))("check --against a reco
     production.write({ "prod/.mockube-recording": "{" });
     expect(await refusal("chart --against prod")).toContain("is damaged");
     rmSync(file);
-    expect(await refusal("chart --against prod")).toContain("run mockube record again");
+    expect(await refusal("chart --against prod")).toContain("record it again");
   });
 
   it("refuses a recording that has the name of a revision", async () => {
