@@ -1,7 +1,7 @@
 /** Divides rendered manifests into the applications of Flux and Argo CD, and decides which of them get a cluster. Pure. */
 import { isDeepStrictEqual } from "node:util";
 import { formatList, formatTarget, keyOfObject } from "../../diagnosis/findings/finding.js";
-import { findGaps, type Gap, hasDefinitionChanged } from "./definitions.js";
+import { findGaps, findRecordedGaps, type Gap, hasDefinitionChanged } from "./definitions.js";
 import { asDeployed, isSkippedHook, withoutSkippedUpdates } from "./deployed.js";
 import { type ApplicationGroup, groupApplications } from "./groups.js";
 import { nameOf } from "./needs.js";
@@ -91,6 +91,11 @@ function divideChange(unit: RenderedUnit, change: RevisionChange, options: Divis
   const isComplete = options.render !== undefined || (unit.type === "manifests" && unit.notChecked.length === 0);
   const isUnchanged = isComplete && !unit.isRequired && comparison.changed.size === 0;
   return [withChange({ ...unit, isUnchanged }, change, comparison.gaps)];
+}
+
+export function withRecordedGaps(unit: RenderedUnit): RenderedUnit {
+  const { old, current } = unit;
+  return old && current ? withChange(unit, { old, current }, findRecordedGaps({ old, current })) : unit;
 }
 
 function withSkippedHooks(unit: RenderedUnit, objects: readonly DefinedObject[]): RenderedUnit {

@@ -1,10 +1,11 @@
 /** Finds the HelmReleases, Kustomizations and Applications whose change cannot be rehearsed from the input. Pure. */
 import { isDeepStrictEqual } from "node:util";
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
+import { indexOf, nameOf } from "./needs.js";
 import { findApplication, formatOwner, ownerKeyOf, textOf } from "./owners.js";
 import { decidePruning, type RevisionChange } from "./pruning.js";
 import { fieldOf } from "./references.js";
-import type { Application, DefinedObject } from "./types.js";
+import type { Application, DefinedObject, Owner } from "./types.js";
 
 /** Why an application gets no verdict. */
 export interface Gap {
@@ -45,7 +46,12 @@ export function hasDefinitionChanged(
   return after !== undefined && listParts(after).some((key) => changed.has(key));
 }
 
-/** A definition whose objects neither revision has is a gap of the application that applies it. */
+/** A definition without objects is a gap of the application that applies it. */
+function describeInvisibleChange(owner: Owner, definition: DefinedObject, change: "has changed" | "is removed"): Gap {
+  const cause = `${formatOwner(owner)} ${change}, but the input lacks its objects`;
+  return { key: ownerKeyOf(definition), cause, remedy: RENDER_IT };
+}
+
 function findInvisibleChange(
   change: RevisionChange,
   before: Application,
@@ -54,13 +60,12 @@ function findInvisibleChange(
 ): Gap | undefined {
   const { owner, definition } = before;
   if (!definition) return undefined;
-  const gap = { key: ownerKeyOf(definition), remedy: RENDER_IT };
-  if (!after?.definition) {
-    const isKept = decidePruning(change, definition) === "keep";
-    return isKept ? undefined : { ...gap, cause: `${formatOwner(owner)} is removed, but the input lacks its objects` };
-  }
-  if (!hasDefinitionChanged(before, after, changed)) return undefined;
-  return { ...gap, cause: `${formatOwner(owner)} has changed, but the input lacks its objects` };
+  if (after?.definition)
+    return hasDefinitionChanged(before, after, changed)
+      ? describeInvisibleChange(owner, definition, "has changed")
+      : undefined;
+  const isKept = decidePruning(change, definition) === "keep";
+  return isKept ? undefined : describeInvisibleChange(owner, definition, "is removed");
 }
 
 function findGap(
@@ -87,4 +92,22 @@ function findGap(
 export function findGaps(change: RevisionChange, changed: ReadonlySet<string>): Gap[] {
   const applications = [...(change.old.applications ?? [])];
   return applications.flatMap(([key, before]) => findGap(change, key, before, changed) ?? []);
+}
+
+/** The API server adds defaults to what was written. */
+function isContained(written: unknown, recorded: unknown): boolean {
+  if (typeof written !== "object" || written === null) return written === recorded;
+  if (typeof recorded !== "object" || recorded === null) return false;
+  if (Array.isArray(written) && written.length !== Reflect.get(recorded, "length")) return false;
+  return Object.entries(written).every(([key, value]) => isContained(value, Reflect.get(recorded, key)));
+}
+
+/** A recording has only the objects that the path defines, so only a changed definition can be seen. */
+export function findRecordedGaps({ old, current }: RevisionChange): Gap[] {
+  const recorded = indexOf(old);
+  return [...(current.applications?.values() ?? [])].flatMap(({ owner, definition, objects }) => {
+    const former = definition && recorded.get(keyOfObject(nameOf(definition, current)));
+    if (!former || objects.length > 0 || isContained(definition.object.spec, former.object.spec)) return [];
+    return describeInvisibleChange(owner, definition, "has changed");
+  });
 }

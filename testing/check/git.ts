@@ -168,7 +168,9 @@ export async function readCommit(
   const linkTargets = new Map<string, Promise<Buffer[]>>();
   function readWithCachedLinks(files: readonly string[], checkSize = assertFileSize): Promise<Buffer[]> {
     const isLink = files.length === 1 && entries.get(files[0])?.type === "link";
-    return isLink ? linkTargets.getOrInsertComputed(String(objectIdOf(files[0])), () => read(files)) : read(files, checkSize);
+    return isLink
+      ? linkTargets.getOrInsertComputed(String(objectIdOf(files[0])), () => read(files))
+      : read(files, checkSize);
   }
   const objectIdOf = (file: string): string | undefined => entries.get(file)?.id;
 

@@ -18,6 +18,7 @@ import {
 import { listNodeNeeds } from "./nodes.js";
 import { ownerOf } from "./owners.js";
 import type { ObservedFinding, PathReport, Rehearsal } from "./record.js";
+import { adaptToRecording } from "./recording-report.js";
 import { reportRemovals } from "./removal-findings.js";
 import { listRemovals, type Removal } from "./removals.js";
 import { listProvisionerNeeds } from "./stand-ins.js";
@@ -52,7 +53,7 @@ function listSteps(
   else if (formerPath) names.push(`was ${formerPath} in ${against}`);
   else if (against && current && !old && !reason) names.push(`new since ${against}`);
   if (!rehearsal?.steps.length) return names;
-  if (old) names.push(`installed ${against}`);
+  if (old) names.push(`${old.recording ? "loaded" : "installed"} ${against}`);
   const { replaced = [] } = rehearsal.steps[0];
   if (replaced.length > 0) names.push(`replaced ${formatList(replaced.map(formatTarget))}`);
   for (const { step, refusals } of rehearsal.steps)
@@ -254,7 +255,10 @@ function isIncomplete({ unit: { findings, rehearsal }, reason }: Assessment): bo
 export function judge(units: readonly CheckedUnit[], policy: Policy): PathReport[] {
   const assessments = units.map((unit) => assess(unit, policy));
   const allowed = new Allowances(policy.allowances, assessments);
-  const reports = assessments.map((each) => withFolderAdvice(report(each, allowed, policy), each.unit, allowed));
+  const reports = assessments.map((assessment) => {
+    const { unit } = assessment;
+    return adaptToRecording(withFolderAdvice(report(assessment, allowed, policy), unit, allowed), unit);
+  });
   if (assessments.some(isIncomplete)) return reports;
 
   // These belong to no unit, so the first one that is printed carries them.

@@ -90,7 +90,8 @@ export function planUpgrade(change: RevisionChange): Map<string, PlannedObject> 
 
     const owner = ownerKeyOf(item);
     const isRace = owner !== "" && owner !== ownerKeyOf(successor);
-    const isTakenAway = !current.chart && (isRace || reinstalled.has(owner));
+    // A recorded object has the marks of its real owner, which the files lack.
+    const isTakenAway = !current.chart && !old.recording && (isRace || reinstalled.has(owner));
     const pruning = isTakenAway ? decidePruning(change, item, successor) : "keep";
     if (pruning !== "keep") return { item, action: "recreate", isRace, isManual: pruning === "manual" };
 

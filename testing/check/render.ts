@@ -2,7 +2,7 @@
 import { createReadStream, existsSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { placeOf, type RemovalAllowance } from "./allowances.js";
-import { divideIntoApplications } from "./applications.js";
+import { divideIntoApplications, withRecordedGaps } from "./applications.js";
 import { mayHaveChanged } from "./inputs.js";
 import { mayBeManifest } from "./manifests.js";
 import { addOldRevisions, type PresentUnit } from "./pairing.js";
@@ -141,7 +141,8 @@ async function renderApplications(run: PathRun, given: string): Promise<Rendered
   const own = isAgainstRecording ? { ...run, isAgainstRecording, options: { ...options, against: undefined } } : run;
   const rendered = await renderUnits(own, given);
   const units = rendered.units.flatMap((unit) => divideIntoApplications(unit, options));
-  return { ...rendered, units: isAgainstRecording ? await addRecordedRevisions(run, units) : units };
+  if (!isAgainstRecording) return { ...rendered, units };
+  return { ...rendered, units: (await addRecordedRevisions(run, units)).map(withRecordedGaps) };
 }
 
 /** A path that cannot be read gives one unit, with the reason. */

@@ -3,6 +3,7 @@ import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { ClusterOptions } from "../../cluster/options/index.js";
 import type { Finding } from "../../diagnosis/findings/finding.js";
+import type { RecordedState } from "./recording-state.js";
 
 export interface PathCheckOptions {
   /** A Git revision, an old copy or archive of the path, the root of another checkout, or the recording of a cluster. */
@@ -94,6 +95,8 @@ export interface RenderedRevision {
   readonly repeated?: readonly DefinedObject[] | undefined;
   /** Those of the whole input by their keys, also if this revision has only some of its objects. */
   readonly applications?: ReadonlyMap<string, Application>;
+  /** Set for an old revision that is loaded from the recording of a cluster, instead of being installed. */
+  readonly recording?: RecordedState;
 }
 
 export interface FileFinding extends Finding {

@@ -153,7 +153,7 @@ data: {token: {{ dig "data" "token" (randAlphaNum 16 | b64enc) $old }} }
     });
     expect(listProblems((await project.check("chart --json")).stdout)).toEqual([]);
     const { code, stdout } = await project.check("chart --as argocd");
-    expect(stdout).toMatch(/\[StaleSecret\][^]*this appeared at the step "synced it again"/);
+    expect(stdout).toMatch(/\[StaleSecret\][\s\S]*this appeared at the step "synced it again"/);
     expect(code).toBe(1);
   });
 });

@@ -1,9 +1,13 @@
 /** Checks a whole repository. Most cases need only the first step, which selects and renders the units. */
-import { symlinkSync } from "node:fs";
+import { exec } from "node:child_process";
+import { readFileSync, symlinkSync } from "node:fs";
 import path from "node:path";
+import { promisify, stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { nameUnit } from "../../../testing/check/format.js";
+import { buildOnce } from "../../cli/mockube.js";
 import { manifest } from "../../diagnosis/support.js";
+import { marked } from "../../docs/commands/markdown.js";
 import { hasTool } from "../../support/tools.js";
 import { namesIn, renderAll } from "./rendering.js";
 import { CHART_FILE, chart, createProject, withClaim } from "./support.js";
@@ -83,6 +87,26 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a repository
     expect(await listSelected(project, "charts/db", "HEAD")).toEqual(["charts/db"]);
   });
 
+  it.each([
+    ["sh monorepo", /^passed: 1 path.*\n2 unchanged, and not rehearsed: charts.db, charts.shop\n/],
+    ["sh as-argocd", /^passed: chart: .*\n.*synced it again/s],
+  ])("runs the guide's command %s", async (info, expected) => {
+    const guide = readFileSync(new URL("../../../docs/repositories.md", import.meta.url), "utf8");
+    const charts = Object.entries(REPOSITORY).filter(([name]) => /^charts.(common|db|shop)/.test(name));
+    const project = createProject({ ...Object.fromEntries(charts), ...chart(map("a")) }).commitAndChange(
+      chart(map("b")),
+    );
+    project.git("update-ref", "refs/remotes/origin/main", "HEAD");
+    const env = {
+      ...process.env,
+      HOME: project.home,
+      PATH: buildOnce() + path.delimiter + process.env.PATH,
+      GITHUB_ACTIONS: "",
+    };
+    const { stdout } = await promisify(exec)(marked(guide, info) ?? "false", { cwd: project.folder, env });
+    expect(stripVTControlCharacters(stdout)).toMatch(expected);
+  });
+
   it("passes without a rehearsal if nothing has changed, and names ten of the rest", async () => {
     const names = Array.from({ length: 12 }, (_, i) => `c${i + 10}`);
     const project = createProject(
@@ -156,7 +180,7 @@ describe.runIf(hasTool("helm"))("the values files in a chart's folder ci", () =>
     }).commitAndChange(chart(map(name)));
     const { code, stdout } = await project.check("chart --against HEAD --allow-removal pvc/uploads");
     expect(stdout).toMatch(
-      /^passed: 2 checks[^]*^passed: chart \(ci.a-values.yaml\)[^]*^passed: chart \(ci.b-values.yaml\)/m,
+      /^passed: 2 checks[\s\S]*^passed: chart \(ci.a-values.yaml\)[\s\S]*^passed: chart \(ci.b-values.yaml\)/m,
     );
     expect(stdout).toContain("not checked:\n  the default values, which do not render");
     expect(code).toBe(0);
