@@ -13,8 +13,8 @@ import { formatAnnotations, formatReports, isPrinted, overallVerdict } from "../
 import { checkPaths } from "../../testing/check/index.js";
 import { formatMarkdown } from "../../testing/check/markdown.js";
 import type { PathReport } from "../../testing/check/record.js";
-import { isRecording, readRecordedVersion } from "../../testing/check/recording.js";
-import { withoutRecordedValues } from "../../testing/check/recording-report.js";
+import { isRecording, readRecordedVersion } from "../../testing/check/recording/index.js";
+import { withoutRecordedValues } from "../../testing/check/recording/report.js";
 import { NoVerdictError, type PathCheckOptions } from "../../testing/check/types.js";
 import { green, print, printJson, printProgress, printStderr, red, warn } from "../output/print.js";
 

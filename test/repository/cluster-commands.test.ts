@@ -50,7 +50,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "testing/check/dependencies.ts": '"helm"',
     "testing/check/install.ts": '"helm", "kubectl"',
     "testing/check/kustomization.ts": '"kubectl", mockube check',
-    "testing/check/recording-release.ts": '"helm"',
+    "testing/check/recording/release.ts": '"helm"',
     "testing/check/rehearsal.ts": "helm test",
   },
   "It gets its flag later": {
@@ -103,7 +103,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "simulation/commands/editors/vi/index.ts": "kubectl exec",
     "storage/sqlite/copy-check.ts": "mockube export",
     "testing/check/judge-configuration.ts": "helm upgrade, kubectl apply",
-    "testing/check/recording-rehearsal.ts": "helm upgrade",
+    "testing/check/recording/rehearsal.ts": "helm upgrade",
     "testing/load/source.ts": "mockube load",
     "ui/server/routes.ts": "mockube ui, mockube ui",
   },

@@ -2,7 +2,7 @@
 import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { formatFindings, pluralize } from "../../diagnosis/check/report.js";
 import { formatList, formatTarget, NOT_RUN } from "../../diagnosis/findings/finding.js";
-import { formatOwner } from "./owners.js";
+import { formatOwner } from "./applications/owners.js";
 import type { PathReport, UpgradeChange } from "./record.js";
 import type { ClusterNeed } from "./types.js";
 

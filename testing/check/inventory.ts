@@ -35,9 +35,9 @@ import {
 import { diskIdOf } from "../../diagnosis/records/volumes/identity.js";
 import { isLongRunning } from "../../diagnosis/records/volumes/records.js";
 import { erasesWhenReleased, fateOf } from "../../diagnosis/storage/fate.js";
+import { isProtected } from "./applications/protection.js";
 import { findDatabases, speaksOfConversion } from "./databases.js";
 import { nameOf } from "./needs.js";
-import { isProtected } from "./protection.js";
 import type { ClaimUser, Inventory, StockedClaim, StockedDatabase, StockedObject } from "./record.js";
 import type { RenderedRevision } from "./types.js";
 

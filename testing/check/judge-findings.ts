@@ -2,9 +2,9 @@
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { FindingCode } from "../../diagnosis/findings/codes.js";
 import { formatList, keyOfObject, NOT_RUN } from "../../diagnosis/findings/finding.js";
+import { ownerOf } from "./applications/owners.js";
 import { createFinding, createLocator } from "./findings.js";
 import { createContradictionFinder, indexOf, nameOf } from "./needs.js";
-import { ownerOf } from "./owners.js";
 import type { ObservedFinding, Rehearsal, Step, StepOutcome } from "./record.js";
 import { describeStep } from "./steps.js";
 import type { FileFinding, RenderedRevision } from "./types.js";

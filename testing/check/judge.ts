@@ -2,6 +2,7 @@
 import type { Kind } from "../../api/kinds/kind.js";
 import { formatList, formatTarget, keyOfObject, NOT_RUN } from "../../diagnosis/findings/finding.js";
 import { Allowances, type RemovalAllowance } from "./allowances.js";
+import { ownerOf } from "./applications/owners.js";
 import { createFinding } from "./findings.js";
 import { judgeFindings, type RehearsedRevisions, withoutSurvivors } from "./judge-findings.js";
 import { withUpgradeFindings } from "./judge-upgrade.js";
@@ -16,9 +17,8 @@ import {
   typeOf,
 } from "./needs.js";
 import { listNodeNeeds } from "./nodes.js";
-import { ownerOf } from "./owners.js";
 import type { ObservedFinding, PathReport, Rehearsal } from "./record.js";
-import { adaptToRecording } from "./recording-report.js";
+import { adaptToRecording } from "./recording/report.js";
 import { reportRemovals } from "./removal-findings.js";
 import { listRemovals, type Removal } from "./removals.js";
 import { listProvisionerNeeds } from "./stand-ins.js";

@@ -7,8 +7,8 @@ import { type ExactJson, toPlainJson } from "../../api/machinery/json.js";
 import { objectIdentity } from "../../cluster/manifests/order.js";
 import { type ScanProblem, scanManifests } from "../../cluster/manifests/scan.js";
 import { yamlToJson } from "../../server/codec/yaml.js";
+import { ownerOf } from "./applications/owners.js";
 import { invalidManifest } from "./findings.js";
-import { ownerOf } from "./owners.js";
 import { shown } from "./trees.js";
 import { type DefinedObject, NoVerdictError, RenderError, type RenderNotes } from "./types.js";
 

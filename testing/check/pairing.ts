@@ -10,7 +10,7 @@ import { type CheckUnit, NoVerdictError, type PathRun, type RenderedUnit } from 
 import { findCounterpart, findUnits, findVanishedUnits, readChartName, type UnitSearch } from "./units.js";
 import { listValuesFiles, selectVariants, withValuesFile } from "./values.js";
 
-export interface Comparison extends UnitSearch {
+export interface PairingContext extends UnitSearch {
   readonly run: PathRun;
   readonly tree: RevisionTree;
   readonly old: OldSource;
@@ -44,7 +44,7 @@ function listDeletedFolders(folder: string, root: string, paths: readonly string
 }
 
 async function renderVanished(
-  { run, old }: Comparison,
+  { run, old }: PairingContext,
   unit: CheckUnit,
   deletedFolders: readonly string[],
 ): Promise<Vanished> {
@@ -61,21 +61,21 @@ async function renderVanished(
 }
 
 /** Lists the units that the old revision has below `root`, and the new one lacks. */
-async function listVanished(comparison: Comparison, units: readonly PresentUnit[]): Promise<Vanished[]> {
-  const { tree, old, root } = comparison;
+async function listVanished(context: PairingContext, units: readonly PresentUnit[]): Promise<Vanished[]> {
+  const { tree, old, root } = context;
   const paths = units.map(({ unit }) => unit.path);
   const gone: CheckUnit[] = [];
-  for (const unit of await findUnits(old.tree, root, comparison)) {
-    const counterpart = await findCounterpart(tree, unit, comparison);
+  for (const unit of await findUnits(old.tree, root, context)) {
+    const counterpart = await findCounterpart(tree, unit, context);
     const isEmptied = counterpart?.type === "manifests" && !paths.includes(unit.path);
     if (!counterpart || isEmptied) gone.push(unit);
   }
-  return mapInParallel(gone, (unit) => renderVanished(comparison, unit, listDeletedFolders(unit.path, root, paths)));
+  return mapInParallel(gone, (unit) => renderVanished(context, unit, listDeletedFolders(unit.path, root, paths)));
 }
 
 /** Looks outside `root` for the units that new ones may have been. A chart needs no rendering to be recognized. */
-async function listCandidatesOutside(comparison: Comparison, newcomers: readonly Newcomer[]) {
-  const { tree, old, root, isExcluded } = comparison;
+async function listCandidatesOutside(context: PairingContext, newcomers: readonly Newcomer[]) {
+  const { tree, old, root, isExcluded } = context;
   const candidates: (RenameCandidate & { readonly unit: CheckUnit })[] = [];
   if (!old.searchRoot || newcomers.length === 0) return candidates;
   const needsObjects = newcomers.some(({ chartName }) => chartName === undefined);
@@ -83,7 +83,7 @@ async function listCandidatesOutside(comparison: Comparison, newcomers: readonly
     if (isBelow(unit.path, root) && !isExcluded?.(unit.path)) continue;
     const chartName = await readChartName(old.tree, unit);
     if (chartName !== undefined) candidates.push({ unit, path: unit.path, chartName, revision: undefined });
-    else if (needsObjects) candidates.push(await renderVanished(comparison, unit, []));
+    else if (needsObjects) candidates.push(await renderVanished(context, unit, []));
   }
   return candidates;
 }
@@ -97,7 +97,7 @@ function describeNewUnit({ options }: PathRun, missing: readonly RenameCandidate
 }
 
 /** Default values that no longer render get their old revision too, because that decides whether they count. */
-async function renderFormer({ run, tree, old }: Comparison, { unit, variants }: PresentUnit, former: CheckUnit) {
+async function renderFormer({ run, tree, old }: PairingContext, { unit, variants }: PresentUnit, former: CheckUnit) {
   const formerPath = former.path === unit.path ? undefined : shown(former.path);
   const lender = variants.find(({ current }) => current)?.current?.chart;
   const paired: RenderedUnit[] = [];
@@ -114,8 +114,8 @@ async function renderFormer({ run, tree, old }: Comparison, { unit, variants }: 
 }
 
 /** Gives each unit its old revision, and adds the units that only the old revision has below `root`. */
-export async function addOldRevisions(comparison: Comparison, units: readonly PresentUnit[]): Promise<RenderedUnit[]> {
-  const { run, tree, old } = comparison;
+export async function addOldRevisions(context: PairingContext, units: readonly PresentUnit[]): Promise<RenderedUnit[]> {
+  const { run, tree, old } = context;
   const { against } = run.options;
   const formerUnits = new Map<PresentUnit, CheckUnit>();
   const newcomers: Newcomer[] = [];
@@ -130,11 +130,11 @@ export async function addOldRevisions(comparison: Comparison, units: readonly Pr
         revision: variants[0].current,
       });
   }
-  const vanished = await listVanished(comparison, units);
+  const vanished = await listVanished(context, units);
   const renames = pairRenames(vanished, newcomers);
   for (const [from, to] of renames) formerUnits.set(to.present, from.unit);
   const unpaired = newcomers.filter(({ present }) => !formerUnits.has(present));
-  const outside = await listCandidatesOutside(comparison, unpaired);
+  const outside = await listCandidatesOutside(context, unpaired);
   const arrivals = pairRenames(outside, unpaired);
   for (const [from, to] of arrivals) formerUnits.set(to.present, from.unit);
   const missing = outside.filter((each) => !arrivals.has(each) && (each.chartName !== undefined || each.revision));
@@ -147,7 +147,7 @@ export async function addOldRevisions(comparison: Comparison, units: readonly Pr
 
   const paired = await mapInParallel(units, async (present) => {
     const former = formerUnits.get(present);
-    if (former) return selectVariants(await renderFormer(comparison, present, former), against);
+    if (former) return selectVariants(await renderFormer(context, present, former), against);
     return selectVariants(present.variants).map((unit) => ({ ...unit, remark: describeNewUnit(run, missing) }));
   });
   const deleted = vanished.filter((each) => !renames.has(each)).flatMap(({ variants }) => variants);

@@ -2,10 +2,10 @@
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { LOSS_CODES } from "../../diagnosis/data/findings.js";
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
+import { type PlannedObject, planUpgrade } from "./applications/plan.js";
 import type { RehearsedRevisions } from "./judge-findings.js";
 import { compileLedger, createHeirFinder, type LedgerEntry } from "./ledger.js";
 import { indexOf, isCustom, mentions, nameOf } from "./needs.js";
-import { type PlannedObject, planUpgrade } from "./plan.js";
 import type { ClaimUser, Inventory, ObservedFinding, StockedClaim, StockedObject } from "./record.js";
 import type { RenderedRevision } from "./types.js";
 

@@ -2,12 +2,12 @@
 import { createReadStream, existsSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { placeOf, type RemovalAllowance } from "./allowances.js";
-import { divideIntoApplications, withRecordedGaps } from "./applications.js";
+import { divideIntoApplications, withRecordedGaps } from "./applications/divide.js";
 import { mayHaveChanged } from "./inputs.js";
 import { mayBeManifest } from "./manifests.js";
 import { addOldRevisions, type PresentUnit } from "./pairing.js";
 import { mapInParallel } from "./parallel.js";
-import { addRecordedRevisions, isRecording } from "./recording.js";
+import { addRecordedRevisions, isRecording } from "./recording/index.js";
 import { describeUnit, readStream, renderCurrent, renderOld, STANDARD_INPUT, withOld } from "./revision.js";
 import { openSources, openWorkingTree, type PathSources } from "./sources.js";
 import { isBelow, type RevisionTree, shown, treeOfFile } from "./trees.js";

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import path from "node:path";
 import { getRelease } from "../../api/kinds/releases/index.js";
 import { renderChart } from "./chart.js";
-import { prepareFolder, runRenderCommand } from "./commands.js";
+import { prepareFolder, runRenderCommand } from "./commands/index.js";
 import { invalidManifest } from "./findings.js";
 import { renderKustomization } from "./kustomization.js";
 import { assertFileSize, assertPodCount } from "./limits.js";

@@ -4,9 +4,9 @@ import path from "node:path";
 import { commandLine } from "../../client/explanations/commands.js";
 import { REMOVAL_TRAILER } from "./allowances.js";
 import { isArchiveName, mountArchive } from "./archive.js";
+import { describeFolderSource, describeWorkingSource } from "./commands/revision-source.js";
 import { findWorkingRepository, type Repository, readCommit, withCommittedLineEnds } from "./git.js";
 import { KUSTOMIZATION_FILES } from "./kustomization.js";
-import { describeFolderSource, describeWorkingSource } from "./revision-source.js";
 import {
   findRepository,
   isBelow,

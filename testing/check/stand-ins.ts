@@ -12,7 +12,7 @@ import { claimRefOf } from "../../diagnosis/objects/volumes.js";
 import { exampleOf } from "./api-versions.js";
 import { STAND_IN_VALUE } from "./manifests.js";
 import { indexOf, listForeignObjects, listNeeds, nameOf, typeOf } from "./needs.js";
-import type { RecordedState } from "./recording-state.js";
+import type { RecordedState } from "./recording/state.js";
 import type { ClusterNeed, DefinedObject, NamedNeed, RenderedRevision } from "./types.js";
 
 /** A controller, a hook or a StatefulSet may yet create these, so they are supplied only if that has not happened. */

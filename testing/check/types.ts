@@ -3,7 +3,7 @@ import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { ClusterOptions } from "../../cluster/options/index.js";
 import type { Finding } from "../../diagnosis/findings/finding.js";
-import type { RecordedState } from "./recording-state.js";
+import type { RecordedState } from "./recording/state.js";
 
 export interface PathCheckOptions {
   /** A Git revision, an old copy or archive of the path, the root of another checkout, or the recording of a cluster. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { divideIntoApplications } from "../../../testing/check/applications.js";
+import { divideIntoApplications } from "../../../testing/check/applications/divide.js";
 import type { RenderedUnit } from "../../../testing/check/types.js";
 import { claim, deployment, manifest, secretVariable } from "../../diagnosis/support.js";
 import {

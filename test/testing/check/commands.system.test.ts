@@ -7,7 +7,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { hasBegunToExit } from "../../../runtimes/common/process-tree.js";
-import { prepareFolder, runRenderCommand } from "../../../testing/check/commands.js";
+import { prepareFolder, runRenderCommand } from "../../../testing/check/commands/index.js";
 import { openSources } from "../../../testing/check/sources.js";
 import type { RevisionTree } from "../../../testing/check/trees.js";
 import { NoVerdictError, type PathCheckOptions } from "../../../testing/check/types.js";

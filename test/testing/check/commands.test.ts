@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { type CommandFailure, describeFailure } from "../../../testing/check/command-failure.js";
-import { createSizeCheck } from "../../../testing/check/copy-entries.js";
-import { withoutCredentials } from "../../../testing/check/copy-repository.js";
+import { createSizeCheck } from "../../../testing/check/commands/copy-entries.js";
+import { withoutCredentials } from "../../../testing/check/commands/copy-repository.js";
+import { type CommandFailure, describeFailure } from "../../../testing/check/commands/failure.js";
 
 describe("the origin of a copy", () => {
   it.each([

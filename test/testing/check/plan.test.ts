@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { asDeployed, withoutSkippedUpdates } from "../../../testing/check/deployed.js";
-import { planUpgrade } from "../../../testing/check/plan.js";
+import { asDeployed, withoutSkippedUpdates } from "../../../testing/check/applications/deployed.js";
+import { planUpgrade } from "../../../testing/check/applications/plan.js";
 import { claim, job, type Manifest, manifest } from "../../diagnosis/support.js";
 import {
   application,

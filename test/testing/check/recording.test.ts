@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import type { PersistentVolume } from "../../../client/api.js";
 import { findDriverModel } from "../../../controllers/volume/driver/models.js";
 import type { PathReport } from "../../../testing/check/record.js";
-import { listOtherValues } from "../../../testing/check/recording-release.js";
-import { adaptToRecording, listPrivateValues, withoutRecordedValues } from "../../../testing/check/recording-report.js";
-import { adaptSurrounding } from "../../../testing/check/recording-stand-ins.js";
-import type { RecordedState } from "../../../testing/check/recording-state.js";
+import { listOtherValues } from "../../../testing/check/recording/release.js";
+import { adaptToRecording, listPrivateValues, withoutRecordedValues } from "../../../testing/check/recording/report.js";
+import { adaptSurrounding } from "../../../testing/check/recording/stand-ins.js";
+import type { RecordedState } from "../../../testing/check/recording/state.js";
 import { deployment, manifest } from "../../diagnosis/support.js";
 
 describe("adaptSurrounding", () => {

@@ -1,13 +1,13 @@
 /** Keeps the values of a recording out of reports. Pure. */
-import { isRecord, stringifyLossless } from "../../api/machinery/exact.js";
-import type { ManifestObject } from "../../cluster/manifests/read.js";
-import { maskValuesOf } from "../../diagnosis/containers/secret-masking.js";
-import { FINDINGS, type FindingCode } from "../../diagnosis/findings/codes.js";
-import { formatList, formatTarget } from "../../diagnosis/findings/finding.js";
-import type { PathReport, Rehearsal } from "./record.js";
-import type { RecordedState } from "./recording-state.js";
-import { decodeSecret } from "./secret-values.js";
-import type { FileFinding, RenderedRevision, RenderedUnit } from "./types.js";
+import { isRecord, stringifyLossless } from "../../../api/machinery/exact.js";
+import type { ManifestObject } from "../../../cluster/manifests/read.js";
+import { maskValuesOf } from "../../../diagnosis/containers/secret-masking.js";
+import { FINDINGS, type FindingCode } from "../../../diagnosis/findings/codes.js";
+import { formatList, formatTarget } from "../../../diagnosis/findings/finding.js";
+import type { PathReport, Rehearsal } from "../record.js";
+import { decodeSecret } from "../secret-values.js";
+import type { FileFinding, RenderedRevision, RenderedUnit } from "../types.js";
+import type { RecordedState } from "./state.js";
 
 type PrivateValues = RecordedState["privateValues"];
 

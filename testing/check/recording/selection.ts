@@ -1,21 +1,21 @@
 /** Selects what an upgrade would meet in a recorded cluster, besides its own objects. Other workloads stay out. */
-import { type ConventionalObject, isKind } from "../../api/kinds/conventions.js";
-import { groupOf } from "../../api/kinds/kind.js";
-import type { ApiObject } from "../../api/kinds/object.js";
-import type { PersistentVolume, PersistentVolumeClaim } from "../../api/kinds/schema/api/core.v1.js";
-import { stringifyLossless } from "../../api/machinery/exact.js";
-import { isWebhook } from "../../cluster/manifests/dependencies.js";
-import type { ManifestObject } from "../../cluster/manifests/read.js";
-import type { RecordedEntry } from "../../cluster/manifests/recording-file.js";
-import { keyOfObject } from "../../diagnosis/findings/finding.js";
-import { WORKLOADS } from "../../diagnosis/objects/workloads.js";
-import { readChartTexts } from "./chart-files.js";
-import { isCustom, listNamed, nameOf } from "./needs.js";
-import { nameOfRecorded, type Recording } from "./recording-folder.js";
-import { isReleaseRecord } from "./recording-release.js";
-import { decodeBuiltIn, fieldOf } from "./references.js";
-import { decodeSecret } from "./secret-values.js";
-import type { RenderedChart, RenderedRevision } from "./types.js";
+import { type ConventionalObject, isKind } from "../../../api/kinds/conventions.js";
+import { groupOf } from "../../../api/kinds/kind.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/kinds/schema/api/core.v1.js";
+import { stringifyLossless } from "../../../api/machinery/exact.js";
+import { isWebhook } from "../../../cluster/manifests/dependencies.js";
+import type { ManifestObject } from "../../../cluster/manifests/read.js";
+import type { RecordedEntry } from "../../../cluster/manifests/recording-file.js";
+import { keyOfObject } from "../../../diagnosis/findings/finding.js";
+import { WORKLOADS } from "../../../diagnosis/objects/workloads.js";
+import { readChartTexts } from "../chart-files.js";
+import { isCustom, listNamed, nameOf } from "../needs.js";
+import { decodeBuiltIn, fieldOf } from "../references.js";
+import { decodeSecret } from "../secret-values.js";
+import type { RenderedChart, RenderedRevision } from "../types.js";
+import { nameOfRecorded, type Recording } from "./folder.js";
+import { isReleaseRecord } from "./release.js";
 
 const ADMISSION_POLICIES = ["ValidatingAdmissionPolicy", "MutatingAdmissionPolicy"];
 /** These act on objects that do not name them. */

@@ -1,15 +1,15 @@
 /** Adapts recorded objects that depend on a driver, a server or nodes which the rehearsal lacks. Pure. */
-import { isKind } from "../../api/kinds/conventions.js";
-import type { ApiObject } from "../../api/kinds/object.js";
-import type { PersistentVolume, PersistentVolumeClaim, Service } from "../../api/kinds/schema/api/core.v1.js";
-import type { StorageClass } from "../../api/kinds/schema/api/storage.v1.js";
-import { PROVISIONED_BY } from "../../client/disks/disk-identity.js";
-import { translateToCsi } from "../../client/helpers/attachable-volumes.js";
-import { isBuiltInKind, isCrd } from "../../cluster/manifests/order.js";
-import type { ManifestObject } from "../../cluster/manifests/read.js";
-import { findDriverModel } from "../../controllers/volume/driver/models.js";
-import { subjectOf, templateOf, WORKLOADS } from "../../diagnosis/objects/workloads.js";
-import { erasesWhenReleased } from "../../diagnosis/storage/fate.js";
+import { isKind } from "../../../api/kinds/conventions.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
+import type { PersistentVolume, PersistentVolumeClaim, Service } from "../../../api/kinds/schema/api/core.v1.js";
+import type { StorageClass } from "../../../api/kinds/schema/api/storage.v1.js";
+import { PROVISIONED_BY } from "../../../client/disks/disk-identity.js";
+import { translateToCsi } from "../../../client/helpers/attachable-volumes.js";
+import { isBuiltInKind, isCrd } from "../../../cluster/manifests/order.js";
+import type { ManifestObject } from "../../../cluster/manifests/read.js";
+import { findDriverModel } from "../../../controllers/volume/driver/models.js";
+import { subjectOf, templateOf, WORKLOADS } from "../../../diagnosis/objects/workloads.js";
+import { erasesWhenReleased } from "../../../diagnosis/storage/fate.js";
 
 /** The models of both have no topology, accept every access mode and size, and let volumes grow. */
 const DISK_DRIVER = "driver.longhorn.io";

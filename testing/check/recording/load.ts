@@ -1,17 +1,17 @@
 /** Loads the selected objects of a recording into the cluster of a rehearsal. */
-import { maskResourceList, subtractResourceLists } from "../../api/kinds/resource-list.js";
-import type { ResourceQuota } from "../../api/kinds/schema/api/core.v1.js";
-import { ignoreErrors, isNotFound } from "../../client/errors.js";
-import type { Cluster } from "../../cluster/cluster.js";
-import { createJsonApiClient, importInto } from "../../cluster/copies/import-export/index.js";
-import type { ManifestObject } from "../../cluster/manifests/read.js";
-import { formatObject, formatTarget, keyOfObject } from "../../diagnosis/findings/finding.js";
-import type { Installer } from "./install.js";
-import { nameOfRecorded } from "./recording-folder.js";
-import { SHARED_DRIVER_OBJECT } from "./recording-stand-ins.js";
-import type { RecordedState } from "./recording-state.js";
-import { PLATFORM_OBJECT } from "./stand-ins.js";
-import { NoVerdictError, type RenderedRevision } from "./types.js";
+import { maskResourceList, subtractResourceLists } from "../../../api/kinds/resource-list.js";
+import type { ResourceQuota } from "../../../api/kinds/schema/api/core.v1.js";
+import { ignoreErrors, isNotFound } from "../../../client/errors.js";
+import type { Cluster } from "../../../cluster/cluster.js";
+import { createJsonApiClient, importInto } from "../../../cluster/copies/import-export/index.js";
+import type { ManifestObject } from "../../../cluster/manifests/read.js";
+import { formatObject, formatTarget, keyOfObject } from "../../../diagnosis/findings/finding.js";
+import type { Installer } from "../install.js";
+import { PLATFORM_OBJECT } from "../stand-ins.js";
+import { NoVerdictError, type RenderedRevision } from "../types.js";
+import { nameOfRecorded } from "./folder.js";
+import { SHARED_DRIVER_OBJECT } from "./stand-ins.js";
+import type { RecordedState } from "./state.js";
 
 /** How long the controllers get to create pods, as after an installation. */
 const CREATION_MS = 5000;

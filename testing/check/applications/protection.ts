@@ -1,6 +1,6 @@
 /** Reads the marks that tell Helm, Flux or Argo CD how to treat one object. Source: their manuals. Pure. */
-import type { ApiObject } from "../../client/api.js";
-import { helmHooksOf } from "../../diagnosis/objects/workloads.js";
+import type { ApiObject } from "../../../client/api.js";
+import { helmHooksOf } from "../../../diagnosis/objects/workloads.js";
 import { ownerOf, textOf } from "./owners.js";
 
 /** Flux accepts a label or an annotation, in any case. */

@@ -2,17 +2,17 @@
 import { mkdir, mkdtemp, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { isRecord } from "../../api/machinery/exact.js";
-import { unlessThrows } from "../../api/machinery/unless-throws.js";
-import type { ManifestObject } from "../../cluster/manifests/read.js";
-import type { RecordedEntry } from "../../cluster/manifests/recording-file.js";
-import { formatList } from "../../diagnosis/findings/finding.js";
-import { unpackRelease } from "../../diagnosis/objects/helm-records.js";
-import type { ConfigObject } from "../../kubelet/pod/start-inputs.js";
-import { readRendered } from "./manifests.js";
-import { runProgram } from "./programs.js";
-import type { Recording } from "./recording-folder.js";
-import { type DefinedObject, NoVerdictError, type RenderedChart } from "./types.js";
+import { isRecord } from "../../../api/machinery/exact.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
+import type { ManifestObject } from "../../../cluster/manifests/read.js";
+import type { RecordedEntry } from "../../../cluster/manifests/recording-file.js";
+import { formatList } from "../../../diagnosis/findings/finding.js";
+import { unpackRelease } from "../../../diagnosis/objects/helm-records.js";
+import type { ConfigObject } from "../../../kubelet/pod/start-inputs.js";
+import { readRendered } from "../manifests.js";
+import { runProgram } from "../programs.js";
+import { type DefinedObject, NoVerdictError, type RenderedChart } from "../types.js";
+import type { Recording } from "./folder.js";
 
 export interface RecordedRelease {
   /** The Secrets of the revisions that an upgrade reads. */

@@ -3,10 +3,10 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { setImmediate as yieldToSignals } from "node:timers/promises";
-import { readableEntries } from "../../host/files/readable-entries.js";
+import { readableEntries } from "../../../host/files/readable-entries.js";
+import { type EntryType, isBelow, type RevisionSource, readFolders } from "../trees.js";
+import { NoVerdictError } from "../types.js";
 import { locate, realPathOf } from "./revision-source.js";
-import { type EntryType, isBelow, type RevisionSource, readFolders } from "./trees.js";
-import { NoVerdictError } from "./types.js";
 
 const MAX_ENTRIES = 200_000;
 const MAX_GIB = 2;

@@ -1,16 +1,16 @@
 /** Finds objects in a recording. It reads only the files that are asked for, because a cluster can have thousands. */
 import path from "node:path";
-import { groupOf } from "../../api/kinds/kind.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { type ManifestObject, type ManifestReader, openManifests } from "../../cluster/manifests/read.js";
+import { groupOf } from "../../../api/kinds/kind.js";
+import type { NamedObject } from "../../../client/explanations/phrase.js";
+import { type ManifestObject, type ManifestReader, openManifests } from "../../../cluster/manifests/read.js";
 import type {
   RecordedEntry,
   RecordedKind,
   RecordingFile,
   RecordingScope,
-} from "../../cluster/manifests/recording-file.js";
-import { ignoreMissing } from "../../host/files/missing.js";
-import { NoVerdictError } from "./types.js";
+} from "../../../cluster/manifests/recording-file.js";
+import { ignoreMissing } from "../../../host/files/missing.js";
+import { NoVerdictError } from "../types.js";
 
 /** Without an `apiVersion`, it means the first kind of that name, which is the built-in one if there is any. */
 export interface ObjectName extends NamedObject {

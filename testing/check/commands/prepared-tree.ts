@@ -1,10 +1,10 @@
 /** Keeps what `--prepare` has changed in the shared copy, and shows it on top of the revision. */
 import { copyFileSync, mkdirSync, readlinkSync } from "node:fs";
 import path from "node:path";
+import { isBelow, readFolders, type TreeReader } from "../trees.js";
 import { nameOf } from "./copy-entries.js";
 import type { CopyChanges, RevisionCopy } from "./revision-copy.js";
 import { locate } from "./revision-source.js";
-import { isBelow, readFolders, type TreeReader } from "./trees.js";
 
 /** Saves the written files in `folder`, and returns the function that puts them over a reader. */
 export function saveChanges(

@@ -1,15 +1,15 @@
 /** Runs a rehearsal whose old revision is recorded, and adds to its record what only the recording knows. */
 import { cp, mkdtemp } from "node:fs/promises";
 import path from "node:path";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { formatList, keyOfObject } from "../../diagnosis/findings/finding.js";
-import { helmHooksOf, isHelmTest } from "../../diagnosis/objects/workloads.js";
-import { createFinding, createLocator } from "./findings.js";
-import { indexOf, isCustom } from "./needs.js";
-import type { Inventory, ObservedFinding, Rehearsal, StepOutcome } from "./record.js";
-import { nameOfRecorded } from "./recording-folder.js";
-import type { RecordedState } from "./recording-state.js";
-import type { NamedNeed, PathRun, RenderedRevision, RenderedUnit } from "./types.js";
+import type { NamedObject } from "../../../client/explanations/phrase.js";
+import { formatList, keyOfObject } from "../../../diagnosis/findings/finding.js";
+import { helmHooksOf, isHelmTest } from "../../../diagnosis/objects/workloads.js";
+import { createFinding, createLocator } from "../findings.js";
+import { indexOf, isCustom } from "../needs.js";
+import type { Inventory, ObservedFinding, Rehearsal, StepOutcome } from "../record.js";
+import type { NamedNeed, PathRun, RenderedRevision, RenderedUnit } from "../types.js";
+import { nameOfRecorded } from "./folder.js";
+import type { RecordedState } from "./state.js";
 
 type RehearsedUnit = RenderedUnit & { readonly current: RenderedRevision };
 

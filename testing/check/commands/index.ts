@@ -1,19 +1,19 @@
 /** Runs the commands of `--prepare` and `--render`, each in a temporary copy of a revision. */
 import { mkdirSync, mkdtempSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { unlessThrows } from "../../api/machinery/unless-throws.js";
-import { pointToKubeconfig } from "../../client/kubeconfig/variables.js";
-import { removeTree } from "../../host/files/remove-tree.js";
-import { findOwnKubeconfigIn, guardEnvironment } from "../guard/wrapped-command.js";
-import { namesWorkingTree, redirectEnvironment } from "./command-environment.js";
-import { describeFailure } from "./command-failure.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
+import { pointToKubeconfig } from "../../../client/kubeconfig/variables.js";
+import { removeTree } from "../../../host/files/remove-tree.js";
+import { findOwnKubeconfigIn, guardEnvironment } from "../../guard/wrapped-command.js";
+import { type RevisionSource, type RevisionTree, shown } from "../trees.js";
+import { NoVerdictError, type PathRun } from "../types.js";
 import { nameOf } from "./copy-entries.js";
+import { namesWorkingTree, redirectEnvironment } from "./environment.js";
+import { describeFailure } from "./failure.js";
 import { saveChanges } from "./prepared-tree.js";
 import { type CopyChanges, createCopy, type RevisionCopy } from "./revision-copy.js";
 import { locate } from "./revision-source.js";
-import { runShell, type ShellResult } from "./shell-command.js";
-import { type RevisionSource, type RevisionTree, shown } from "./trees.js";
-import { NoVerdictError, type PathRun } from "./types.js";
+import { runShell, type ShellResult } from "./shell.js";
 
 interface UserCommand {
   readonly flag: "--prepare" | "--render";

@@ -1,14 +1,14 @@
 /** Finds the HelmReleases, Kustomizations and Applications whose change cannot be rehearsed from the input. Pure. */
 import { isDeepStrictEqual } from "node:util";
-import { keyOfObject } from "../../diagnosis/findings/finding.js";
-import { indexOf, nameOf } from "./needs.js";
+import { keyOfObject } from "../../../diagnosis/findings/finding.js";
+import { indexOf, nameOf } from "../needs.js";
+import { fieldOf } from "../references.js";
+import type { Application, DefinedObject, Owner } from "../types.js";
 import { findApplication, formatOwner, ownerKeyOf, textOf } from "./owners.js";
 import { decidePruning, type RevisionChange } from "./pruning.js";
-import { fieldOf } from "./references.js";
-import type { Application, DefinedObject, Owner } from "./types.js";
 
 /** Why an application gets no verdict. */
-export interface Gap {
+export interface VerdictGap {
   /** That of its owner. */
   readonly key: string;
   readonly cause: string;
@@ -47,7 +47,11 @@ export function hasDefinitionChanged(
 }
 
 /** A definition without objects is a gap of the application that applies it. */
-function describeInvisibleChange(owner: Owner, definition: DefinedObject, change: "has changed" | "is removed"): Gap {
+function describeInvisibleChange(
+  owner: Owner,
+  definition: DefinedObject,
+  change: "has changed" | "is removed",
+): VerdictGap {
   const cause = `${formatOwner(owner)} ${change}, but the input lacks its objects`;
   return { key: ownerKeyOf(definition), cause, remedy: RENDER_IT };
 }
@@ -57,7 +61,7 @@ function findInvisibleChange(
   before: Application,
   after: Application | undefined,
   changed: ReadonlySet<string>,
-): Gap | undefined {
+): VerdictGap | undefined {
   const { owner, definition } = before;
   if (!definition) return undefined;
   if (after?.definition)
@@ -73,7 +77,7 @@ function findGap(
   key: string,
   before: Application,
   changed: ReadonlySet<string>,
-): Gap | undefined {
+): VerdictGap | undefined {
   const after = findApplication(change.current, key);
   const [hadObjects, hasObjects] = [before, after].map((each) => Boolean(each?.objects.length));
   if (!hadObjects && !hasObjects) return findInvisibleChange(change, before, after, changed);
@@ -89,7 +93,7 @@ function findGap(
   return { key, cause, remedy: "Make sure that the renderer does not skip it", preventsRehearsal: true };
 }
 
-export function findGaps(change: RevisionChange, changed: ReadonlySet<string>): Gap[] {
+export function findGaps(change: RevisionChange, changed: ReadonlySet<string>): VerdictGap[] {
   const applications = [...(change.old.applications ?? [])];
   return applications.flatMap(([key, before]) => findGap(change, key, before, changed) ?? []);
 }
@@ -103,7 +107,7 @@ function isContained(written: unknown, recorded: unknown): boolean {
 }
 
 /** A recording has only the objects that the path defines, so only a changed definition can be seen. */
-export function findRecordedGaps({ old, current }: RevisionChange): Gap[] {
+export function findRecordedGaps({ old, current }: RevisionChange): VerdictGap[] {
   const recorded = indexOf(old);
   return [...(current.applications?.values() ?? [])].flatMap(({ owner, definition, objects }) => {
     const former = definition && recorded.get(keyOfObject(nameOf(definition, current)));

@@ -1,11 +1,11 @@
 /** Runs a user's command through the shell, within limits, and leaves none of its processes behind. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { unlessThrows } from "../../api/machinery/unless-throws.js";
-import { readableEntries } from "../../host/files/readable-entries.js";
-import { signalIfAlive } from "../../host/processes/kill-group.js";
-import { listTrees } from "../../runtimes/common/process-tree.js";
-import { withWatchdog } from "../../runtimes/local/watchdog.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
+import { readableEntries } from "../../../host/files/readable-entries.js";
+import { signalIfAlive } from "../../../host/processes/kill-group.js";
+import { listTrees } from "../../../runtimes/common/process-tree.js";
+import { withWatchdog } from "../../../runtimes/local/watchdog.js";
 
 export const MAX_MINUTES = 10;
 export const MAX_OUTPUT_MIB = 256;

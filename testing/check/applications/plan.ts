@@ -1,15 +1,15 @@
 /** Plans what the tool that deploys manifests does with each object of the old revision, besides applying the new one. Pure. */
 import { isDeepStrictEqual } from "node:util";
-import { isNamespaceOrCrd } from "../../cluster/manifests/dependencies.js";
-import { isCrd } from "../../cluster/manifests/order.js";
-import { helmHooksOf } from "../../diagnosis/objects/workloads.js";
-import { indexOf } from "./needs.js";
+import { isNamespaceOrCrd } from "../../../cluster/manifests/dependencies.js";
+import { isCrd } from "../../../cluster/manifests/order.js";
+import { helmHooksOf } from "../../../diagnosis/objects/workloads.js";
+import { indexOf } from "../needs.js";
+import { fieldOf } from "../references.js";
+import type { DefinedObject, RenderedRevision } from "../types.js";
 import { findApplication, ownerKeyOf, ownerOf } from "./owners.js";
 import { hasFluxOption, hookTimeOf, listSyncOptions } from "./protection.js";
 import { decidePruning, type RevisionChange, syncOptionOf } from "./pruning.js";
-import { fieldOf } from "./references.js";
 import { findReleaseChange } from "./reinstall.js";
-import type { DefinedObject, RenderedRevision } from "./types.js";
 
 export interface PlannedObject {
   /** Its old version. */

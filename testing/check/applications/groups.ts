@@ -1,11 +1,11 @@
 /** Decides which applications share a cluster, and what each cluster gets from the others. Pure. */
-import { isCrd } from "../../cluster/manifests/order.js";
-import { keyOfObject } from "../../diagnosis/findings/finding.js";
-import { indexOf, listForeignObjects, listNeeds, nameOf, typeOf } from "./needs.js";
+import { isCrd } from "../../../cluster/manifests/order.js";
+import { keyOfObject } from "../../../diagnosis/findings/finding.js";
+import { indexOf, listForeignObjects, listNeeds, nameOf, typeOf } from "../needs.js";
+import type { DefinedObject, RenderedRevision } from "../types.js";
 import { ownerKeyOf } from "./owners.js";
 import { planUpgrade } from "./plan.js";
 import type { RevisionChange } from "./pruning.js";
-import type { DefinedObject, RenderedRevision } from "./types.js";
 
 export interface ApplicationGroup {
   /** The keys of its owners. The objects without an owner have the empty key. */

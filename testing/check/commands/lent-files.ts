@@ -4,7 +4,7 @@
  */
 import { lstatSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import { type CopiedSource, type CopyEntry, isInWorkingTree } from "./copy-entries.js";
 import { listWithGit } from "./copy-repository.js";
 import { locate, toWorkingPath } from "./revision-source.js";

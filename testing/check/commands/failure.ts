@@ -1,7 +1,7 @@
 /** Says why the command of `--prepare` or `--render` gives no verdict. Neither it nor its output is quoted. Pure. */
 import { stripVTControlCharacters } from "node:util";
-import { formatList } from "../../diagnosis/findings/finding.js";
-import { MAX_MINUTES, MAX_OUTPUT_MIB, type ShellEnd } from "./shell-command.js";
+import { formatList } from "../../../diagnosis/findings/finding.js";
+import { MAX_MINUTES, MAX_OUTPUT_MIB, type ShellEnd } from "./shell.js";
 
 const MAX_LINES = 15;
 const MAX_LENGTH = 2000;

@@ -1,6 +1,6 @@
 /** What a rehearsal takes from the recording of a cluster. The sets have the keys of `keyOfObject`. */
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import type { ManifestObject } from "../../cluster/manifests/read.js";
+import type { NamedObject } from "../../../client/explanations/phrase.js";
+import type { ManifestObject } from "../../../cluster/manifests/read.js";
 
 export interface RecordedState {
   /** The objects of the old revision, and those that the new one would overwrite. The rehearsal needs each of them. */

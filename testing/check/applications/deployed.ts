@@ -1,10 +1,10 @@
 /** Reduces rendered manifests to what Flux or Argo CD would apply. Pure. */
 import { isDeepStrictEqual } from "node:util";
-import { formatTarget, keyOfObject } from "../../diagnosis/findings/finding.js";
-import { indexOf, nameOf, typeOf } from "./needs.js";
+import { formatTarget, keyOfObject } from "../../../diagnosis/findings/finding.js";
+import { indexOf, nameOf, typeOf } from "../needs.js";
+import { type DefinedObject, NoVerdictError, type RenderedRevision } from "../types.js";
 import { listApplications, ownerOf, trackWithArgoCd, withOwnersNamespaces, withoutOwnerMarks } from "./owners.js";
 import { hasFluxOption, hookTimeOf } from "./protection.js";
-import { type DefinedObject, NoVerdictError, type RenderedRevision } from "./types.js";
 
 const mayBeOfKustomization = ({ object }: DefinedObject): boolean =>
   (ownerOf(object)?.kind ?? "Kustomization") === "Kustomization";

@@ -1,10 +1,10 @@
 /** Reads which HelmRelease, Kustomization or Application deploys an object, from the marks that Flux and Argo CD put on it. Pure. */
-import { groupOf } from "../../api/kinds/kind.js";
-import type { ApiObject } from "../../api/kinds/object.js";
-import { isCrd } from "../../cluster/manifests/order.js";
-import { keyOfObject } from "../../diagnosis/findings/finding.js";
-import { fieldOf } from "./references.js";
-import type { Application, DefinedObject, Owner, RenderedRevision } from "./types.js";
+import { groupOf } from "../../../api/kinds/kind.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
+import { isCrd } from "../../../cluster/manifests/order.js";
+import { keyOfObject } from "../../../diagnosis/findings/finding.js";
+import { fieldOf } from "../references.js";
+import type { Application, DefinedObject, Owner, RenderedRevision } from "../types.js";
 
 const GROUPS: Readonly<Record<Owner["kind"], string>> = {
   HelmRelease: "helm.toolkit.fluxcd.io",

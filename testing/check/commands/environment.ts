@@ -1,11 +1,11 @@
 /** Keeps the user's variables and command from leading back into the working tree. */
 import { existsSync } from "node:fs";
 import path from "node:path";
+import type { RevisionSource } from "../trees.js";
 import { isInWorkingTree, nameOf } from "./copy-entries.js";
 import { listWithGit, withoutRepositoryVariables } from "./copy-repository.js";
 import type { RevisionCopy } from "./revision-copy.js";
 import { locate, realPathOf } from "./revision-source.js";
-import type { RevisionSource } from "./trees.js";
 
 /** Git has no such file, so it is a tool, a key or a setting that belongs to no revision. */
 async function isLocal(scratch: string, file: string): Promise<boolean> {

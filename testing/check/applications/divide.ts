@@ -1,25 +1,25 @@
 /** Divides rendered manifests into the applications of Flux and Argo CD, and decides which of them get a cluster. Pure. */
 import { isDeepStrictEqual } from "node:util";
-import { formatList, formatTarget, keyOfObject } from "../../diagnosis/findings/finding.js";
-import { findGaps, findRecordedGaps, type Gap, hasDefinitionChanged } from "./definitions.js";
+import { formatList, formatTarget, keyOfObject } from "../../../diagnosis/findings/finding.js";
+import { nameOf } from "../needs.js";
+import { type DefinedObject, NoVerdictError, type PathCheckOptions, type RenderedUnit } from "../types.js";
+import { findGaps, findRecordedGaps, hasDefinitionChanged, type VerdictGap } from "./definitions.js";
 import { asDeployed, isSkippedHook, withoutSkippedUpdates } from "./deployed.js";
 import { type ApplicationGroup, groupApplications } from "./groups.js";
-import { nameOf } from "./needs.js";
 import { findApplication, formatOwner, ownerKeyOf } from "./owners.js";
 import { planUpgrade } from "./plan.js";
 import type { RevisionChange } from "./pruning.js";
 import { findReleaseChange } from "./reinstall.js";
-import { type DefinedObject, NoVerdictError, type PathCheckOptions, type RenderedUnit } from "./types.js";
 
 type DivisionOptions = Pick<PathCheckOptions, "as" | "against" | "release" | "render">;
 
-interface Comparison extends RevisionChange {
+interface RevisionComparison extends RevisionChange {
   /** The keys of the objects that differ, or that only one revision has. */
   readonly changed: ReadonlySet<string>;
-  readonly gaps: readonly Gap[];
+  readonly gaps: readonly VerdictGap[];
 }
 
-function compare(change: RevisionChange): Comparison {
+function compare(change: RevisionChange): RevisionComparison {
   // Several objects can have the same generated name.
   const [before, after] = [change.old, change.current].map((revision) =>
     Map.groupBy(revision.objects, (item) => keyOfObject(nameOf(item, revision))),
@@ -57,7 +57,7 @@ function listRemarks(change: RevisionChange): string[] {
   return remarks;
 }
 
-function withChange(unit: RenderedUnit, change: RevisionChange, gaps: readonly Gap[]): RenderedUnit {
+function withChange(unit: RenderedUnit, change: RevisionChange, gaps: readonly VerdictGap[]): RenderedUnit {
   const remark = [unit.remark, ...listRemarks(change)].filter(Boolean).join(". ") || undefined;
   const lines = [...gaps.map(({ cause }) => cause), ...new Set(gaps.map(({ remedy }) => remedy))];
   const text = lines.join("\n") || undefined;
@@ -65,7 +65,7 @@ function withChange(unit: RenderedUnit, change: RevisionChange, gaps: readonly G
   return { ...unit, ...obstacle, old: change.old, current: change.current, remark };
 }
 
-function describeGroup(unit: RenderedUnit, comparison: Comparison, group: ApplicationGroup): RenderedUnit {
+function describeGroup(unit: RenderedUnit, comparison: RevisionComparison, group: ApplicationGroup): RenderedUnit {
   const { old, current, changed } = comparison;
   const pairs = group.keys.map((key) => [findApplication(old, key), findApplication(current, key)]);
   const owners = pairs.flatMap(([before, after]) => (after ?? before)?.owner ?? []);

@@ -1,12 +1,12 @@
 /** Says what a recording cannot tell, and what a rehearsal leaves out of it. Pure. */
 
-import type { ManifestObject } from "../../cluster/manifests/read.js";
-import { pluralize } from "../../diagnosis/check/report.js";
-import { formatList, formatTarget, keyOfObject } from "../../diagnosis/findings/finding.js";
-import { WORKLOADS } from "../../diagnosis/objects/workloads.js";
-import type { ObjectName, Recording, RecordingGap } from "./recording-folder.js";
-import { AMBIENT_KINDS } from "./recording-selection.js";
-import { NoVerdictError } from "./types.js";
+import type { ManifestObject } from "../../../cluster/manifests/read.js";
+import { pluralize } from "../../../diagnosis/check/report.js";
+import { formatList, formatTarget, keyOfObject } from "../../../diagnosis/findings/finding.js";
+import { WORKLOADS } from "../../../diagnosis/objects/workloads.js";
+import { NoVerdictError } from "../types.js";
+import type { ObjectName, Recording, RecordingGap } from "./folder.js";
+import { AMBIENT_KINDS } from "./selection.js";
 
 const ADVICE: Readonly<Record<RecordingGap, (object: ObjectName) => string>> = {
   kind: ({ kind }) => `Record again as a user who may list the kind ${kind}`,

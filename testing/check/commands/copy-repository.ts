@@ -1,8 +1,8 @@
 /** Makes a temporary copy a Git repository, because a renderer may otherwise download the default branch. */
 import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { runProgram } from "./programs.js";
-import { NoVerdictError } from "./types.js";
+import { runProgram } from "../programs.js";
+import { NoVerdictError } from "../types.js";
 
 /** These choose a repository, and Git sets some of them for a hook. Source: git(1), and `git rev-parse --local-env-vars`. */
 const REPOSITORY_VARIABLE =

@@ -1,6 +1,7 @@
 /** Finds the changes of a HelmRelease for which Flux uninstalls its release. Source: helm-controller's `ReleaseTargetChanged`. Pure. */
+
+import type { Application } from "../types.js";
 import { textOf } from "./owners.js";
-import type { Application } from "./types.js";
 
 export interface ReleaseChange {
   readonly field: string;

@@ -4,9 +4,9 @@
  */
 import { lstatSync, mkdtempSync, realpathSync } from "node:fs";
 import path from "node:path";
-import { unlessThrows } from "../../api/machinery/unless-throws.js";
-import { readableEntries } from "../../host/files/readable-entries.js";
-import { removeTreeSync } from "../../host/files/remove-tree.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
+import { readableEntries } from "../../../host/files/readable-entries.js";
+import { removeTreeSync } from "../../../host/files/remove-tree.js";
 import { type CopiedSource, type CopyEntry, createSizeCheck, listEntries, writeEntries } from "./copy-entries.js";
 import { commitCopy, listWithGit } from "./copy-repository.js";
 import { findLoans, listIgnored } from "./lent-files.js";

@@ -2,16 +2,16 @@
  * Decides whether the owner of an object deletes it, once a revision takes the object away from that owner. Pure.
  * Source: kustomize-controller, helm-controller and Argo CD's application controller.
  */
-import { isCrd } from "../../cluster/manifests/order.js";
+import { isCrd } from "../../../cluster/manifests/order.js";
+import { fieldOf } from "../references.js";
+import type { Application, DefinedObject, Owner, RenderedRevision } from "../types.js";
 import { findApplication, ownerKeyOf, textOf } from "./owners.js";
 import { hasFluxOption, hookTimeOf, isKeptByHelm, listSyncOptions, refusesPruning } from "./protection.js";
-import { fieldOf } from "./references.js";
-import type { Application, DefinedObject, Owner, RenderedRevision } from "./types.js";
 
 /** `manual` means that Argo CD deletes it once a person asks for that. */
 export type Pruning = "keep" | "manual" | "delete";
 
-type Manifest = DefinedObject["object"];
+type RenderedObject = DefinedObject["object"];
 
 export interface RevisionChange {
   readonly old: RenderedRevision;
@@ -27,12 +27,16 @@ const mildestOf = (all: readonly Pruning[]): Pruning => SEVERITY.find((each) => 
 const listOf = (value: unknown): string[] => (Array.isArray(value) ? value.map(String) : []);
 
 /** The option of the object overrides that of its Application. */
-export function syncOptionOf(name: string, object: Manifest, definition: Manifest | undefined): string | undefined {
+export function syncOptionOf(
+  name: string,
+  object: RenderedObject,
+  definition: RenderedObject | undefined,
+): string | undefined {
   const options = [...listSyncOptions(object), ...listOf(fieldOf(definition?.spec, "syncPolicy", "syncOptions"))];
   return options.find((option) => option.startsWith(`${name}=`))?.slice(name.length + 1);
 }
 
-function pruneWithArgoCd(object: Manifest, definition: Manifest | undefined): Pruning {
+function pruneWithArgoCd(object: RenderedObject, definition: RenderedObject | undefined): Pruning {
   const option = syncOptionOf("Prune", object, definition);
   if (option === "false") return "keep";
   const automated = fieldOf(definition?.spec, "syncPolicy", "automated");
@@ -41,13 +45,13 @@ function pruneWithArgoCd(object: Manifest, definition: Manifest | undefined): Pr
 }
 
 /** While the owner stays. */
-function prune(kind: Owner["kind"], object: Manifest, definition: Manifest | undefined): Pruning {
+function prune(kind: Owner["kind"], object: RenderedObject, definition: RenderedObject | undefined): Pruning {
   if (kind === "Application") return pruneWithArgoCd(object, definition);
   if (kind === "HelmRelease") return isKeptByHelm(object) ? "keep" : "delete";
   return hasFluxOption(object, "prune", "disabled") || fieldOf(definition?.spec, "prune") === false ? "keep" : "delete";
 }
 
-function finalizeWithArgoCd(object: Manifest, definition: Manifest | undefined): Pruning {
+function finalizeWithArgoCd(object: RenderedObject, definition: RenderedObject | undefined): Pruning {
   const cascades =
     !definition || listOf(definition.metadata.finalizers).some((name) => name.startsWith(ARGO_FINALIZER));
   const option = syncOptionOf("Delete", object, definition);
@@ -56,7 +60,7 @@ function finalizeWithArgoCd(object: Manifest, definition: Manifest | undefined):
 }
 
 /** When the owner is deleted. */
-function finalize(kind: Owner["kind"], object: Manifest, definition: Manifest | undefined): Pruning {
+function finalize(kind: Owner["kind"], object: RenderedObject, definition: RenderedObject | undefined): Pruning {
   if (kind === "Application") return finalizeWithArgoCd(object, definition);
   if (fieldOf(definition?.spec, "suspend") === true) return "keep";
   const policy = textOf(definition?.spec, "deletionPolicy") ?? "MirrorPrune";

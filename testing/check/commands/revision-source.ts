@@ -2,9 +2,9 @@
 import { realpathSync, statSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { unlessThrows } from "../../api/machinery/unless-throws.js";
-import { homeFolder } from "../../host/local-machine.js";
-import { findRepository, isBelow, type RevisionSource } from "./trees.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
+import { homeFolder } from "../../../host/local-machine.js";
+import { findRepository, isBelow, type RevisionSource } from "../trees.js";
 
 /** Resolves the links in a path, even if its end does not exist. */
 export function realPathOf(file: string): string {

@@ -2,25 +2,31 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { groupOf } from "../../api/kinds/kind.js";
-import { parseKubernetesVersion } from "../../api/kinds/releases/index.js";
-import { isRecord } from "../../api/machinery/exact.js";
-import { isCrd } from "../../cluster/manifests/order.js";
-import type { ManifestObject } from "../../cluster/manifests/read.js";
-import { RECORDING_FILE, readRecordingFile } from "../../cluster/manifests/recording-file.js";
-import { formatList, formatTarget, keyOfObject } from "../../diagnosis/findings/finding.js";
-import { assertPodCount } from "./limits.js";
-import { indexOf, isCustom, listNeeds, nameOf, typeOf } from "./needs.js";
-import { nameOfRecorded, type ObjectName, Recording } from "./recording-folder.js";
-import { assertRecorded, listOmissions } from "./recording-gaps.js";
-import { listOtherValues, type RecordedRelease, readGivenValues, readRelease } from "./recording-release.js";
-import { listPrivateValues } from "./recording-report.js";
-import { findCrd, listNamespaces, selectSurroundings } from "./recording-selection.js";
-import { adaptSurrounding, inventBackends, inventVolumes } from "./recording-stand-ins.js";
-import type { RecordedState } from "./recording-state.js";
-import { fieldOf } from "./references.js";
-import { openSources } from "./sources.js";
-import { type DefinedObject, NoVerdictError, type PathRun, type RenderedRevision, type RenderedUnit } from "./types.js";
+import { groupOf } from "../../../api/kinds/kind.js";
+import { parseKubernetesVersion } from "../../../api/kinds/releases/index.js";
+import { isRecord } from "../../../api/machinery/exact.js";
+import { isCrd } from "../../../cluster/manifests/order.js";
+import type { ManifestObject } from "../../../cluster/manifests/read.js";
+import { RECORDING_FILE, readRecordingFile } from "../../../cluster/manifests/recording-file.js";
+import { formatList, formatTarget, keyOfObject } from "../../../diagnosis/findings/finding.js";
+import { assertPodCount } from "../limits.js";
+import { indexOf, isCustom, listNeeds, nameOf, typeOf } from "../needs.js";
+import { fieldOf } from "../references.js";
+import { openSources } from "../sources.js";
+import {
+  type DefinedObject,
+  NoVerdictError,
+  type PathRun,
+  type RenderedRevision,
+  type RenderedUnit,
+} from "../types.js";
+import { nameOfRecorded, type ObjectName, Recording } from "./folder.js";
+import { assertRecorded, listOmissions } from "./gaps.js";
+import { listOtherValues, type RecordedRelease, readGivenValues, readRelease } from "./release.js";
+import { listPrivateValues } from "./report.js";
+import { findCrd, listNamespaces, selectSurroundings } from "./selection.js";
+import { adaptSurrounding, inventBackends, inventVolumes } from "./stand-ins.js";
+import type { RecordedState } from "./state.js";
 
 export function isRecording(against: string | undefined): boolean {
   return against !== undefined && existsSync(path.join(against, RECORDING_FILE));
