@@ -21,7 +21,7 @@ import type { ObservedFinding, PathReport, Rehearsal } from "./record.js";
 import { adaptToRecording } from "./recording/report.js";
 import { reportRemovals } from "./removal-findings.js";
 import { listRemovals, type Removal } from "./removals.js";
-import { listProvisionerNeeds } from "./stand-ins.js";
+import { listPopulatorNeeds, listProvisionerNeeds } from "./stand-ins.js";
 import { describeStep } from "./steps.js";
 import type {
   ClusterNeed,
@@ -80,6 +80,7 @@ const listNeedsOf = (revision: RenderedRevision, named: readonly NamedNeed[]): C
     file: item.file,
   })),
   ...listProvisionerNeeds(revision),
+  ...listPopulatorNeeds(revision),
   ...listNodeNeeds(revision.objects),
 ];
 
@@ -251,9 +252,23 @@ function isIncomplete({ unit: { findings, rehearsal }, reason }: Assessment): bo
   return reason !== undefined || findings.length > 0 || lacksLedger;
 }
 
+/** Nobody has installed the default values that the old revision's cluster refuses, so the chart's other values stand for it. */
+function withoutUninstallableDefaults(units: readonly CheckedUnit[], { against }: Policy): CheckedUnit[] {
+  const isRefused = ({ rehearsal }: CheckedUnit): boolean => Boolean(rehearsal?.baseline?.refusals.length);
+  const pathsOf = (list: readonly CheckedUnit[]) => new Set(list.map(({ absolutePath }) => absolutePath));
+  const defaults = units.filter((unit) => unit.type === "chart" && !unit.valuesFile && isRefused(unit));
+  const installed = units.filter((unit) => unit.valuesFile && unit.rehearsal?.baseline && !isRefused(unit));
+  const charts = pathsOf(defaults).intersection(pathsOf(installed));
+  const skipped = { what: `the default values, with which ${against} does not install` };
+  return units.flatMap((unit) => {
+    if (unit.type !== "chart" || !charts.has(unit.absolutePath)) return unit;
+    return unit.valuesFile ? { ...unit, notChecked: [...unit.notChecked, skipped] } : [];
+  });
+}
+
 /** Returns a report for each unit. */
 export function judge(units: readonly CheckedUnit[], policy: Policy): PathReport[] {
-  const assessments = units.map((unit) => assess(unit, policy));
+  const assessments = withoutUninstallableDefaults(units, policy).map((unit) => assess(unit, policy));
   const allowed = new Allowances(policy.allowances, assessments);
   const reports = assessments.map((assessment) => {
     const { unit } = assessment;

@@ -34,7 +34,7 @@ function refer(kind: unknown, name: unknown): PathReference[] {
   return typeof kind === "string" && typeof name === "string" && name !== "" ? [{ kind, name }] : [];
 }
 
-function listClaimSpecs(subject: CheckSubject): PersistentVolumeClaimSpec[] {
+export function listClaimSpecs(subject: CheckSubject): PersistentVolumeClaimSpec[] {
   const object: ApiObject = subject.object;
   if (object.kind === "PersistentVolumeClaim") return [(object as PersistentVolumeClaim).spec];
   const templates = isKind(object, "StatefulSet") ? object.spec.volumeClaimTemplates : undefined;

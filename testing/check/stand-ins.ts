@@ -1,5 +1,7 @@
 /** Supplies a path's cluster with stand-ins for what the path only names. */
 import { groupOf } from "../../api/kinds/kind.js";
+import type { PersistentVolumeClaimSpec } from "../../api/kinds/schema/api/core.v1.js";
+import type { StorageClass } from "../../api/kinds/schema/api/storage.v1.js";
 import { PERSISTENT_VOLUME_CLAIMS, type PersistentVolumeClaim, type Pod } from "../../client/api.js";
 import { ignoreErrors, isInvalid } from "../../client/errors.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
@@ -9,10 +11,13 @@ import { HOST_PATH_PROVISIONER } from "../../controllers/volume/classes.js";
 import { findDriverModel } from "../../controllers/volume/driver/models.js";
 import { formatObject, keyOfObject } from "../../diagnosis/findings/finding.js";
 import { claimRefOf } from "../../diagnosis/objects/volumes.js";
+import { subjectOf } from "../../diagnosis/objects/workloads.js";
 import { exampleOf } from "./api-versions.js";
 import { STAND_IN_VALUE } from "./manifests.js";
 import { indexOf, listForeignObjects, listNeeds, nameOf, typeOf } from "./needs.js";
+import { asProvisioned, SHARED_DRIVER_OBJECT } from "./recording/stand-ins.js";
 import type { RecordedState } from "./recording/state.js";
+import { decodeBuiltIn, listClaimSpecs } from "./references.js";
 import type { ClusterNeed, DefinedObject, NamedNeed, RenderedRevision } from "./types.js";
 
 /** A controller, a hook or a StatefulSet may yet create these, so they are supplied only if that has not happened. */
@@ -65,6 +70,20 @@ export const listProvisionerNeeds = ({ objects }: RenderedRevision): ClusterNeed
     return name && name !== "kubernetes.io/no-provisioner" && !findDriverModel(name)
       ? { kind: "Provisioner", name, file }
       : [];
+  });
+
+/** mockube copies claims and snapshots itself. */
+function findPopulator({ dataSourceRef }: PersistentVolumeClaimSpec): string | undefined {
+  const { apiGroup, kind } = dataSourceRef ?? {};
+  return apiGroup && apiGroup !== "snapshot.storage.k8s.io" ? `${kind}.${apiGroup}` : undefined;
+}
+
+export const listPopulatorNeeds = ({ objects }: RenderedRevision): ClusterNeed[] =>
+  objects.flatMap((item) => {
+    const object = decodeBuiltIn(item);
+    const specs = object ? listClaimSpecs(subjectOf(item.object.kind, object)) : [];
+    const sources = specs.flatMap((spec) => (spec && findPopulator(spec)) ?? []);
+    return sources.map((source) => ({ kind: "Populator", name: `for ${source}`, file: item.file }));
   });
 
 export class StandIns {
@@ -194,31 +213,36 @@ export class StandIns {
     }
   }
 
-  /** Gives a claim the volume that it names, or that a provisioner of the user's cluster would create. */
+  /** Gives a claim the volume that it names, or that a provisioner or a populator of the user's cluster would create. */
   private async supplyVolume(cluster: Cluster, { metadata, spec }: PersistentVolumeClaim): Promise<void> {
-    const { revision } = this;
-    const ownClass = revision?.objects.filter(
-      (item) => keyOfObject(nameOf(item, revision)) === `StorageClass//${spec.storageClassName}`,
-    );
-    const isNeeded = spec.volumeName
-      ? this.needs.some(({ kind, name }) => kind === "PersistentVolume" && name === spec.volumeName)
-      : listProvisionerNeeds({ namespace: "", objects: ownClass ?? [] }).length > 0;
-    if (!isNeeded) return;
-    const name = spec.volumeName ?? `pvc-${metadata.uid}`;
-    const { accessModes, storageClassName, volumeMode, resources } = spec;
-    this.supplied.set(keyOfObject({ kind: "PersistentVolume", name }), { kind: "PersistentVolume", name });
-    await cluster.apply({
+    const { accessModes, storageClassName, volumeMode, resources, volumeName } = spec;
+    const claimRef = { namespace: metadata.namespace, name: metadata.name };
+    const name = volumeName ?? `pvc-${metadata.uid}`;
+    const volume = {
       apiVersion: "v1",
       kind: "PersistentVolume",
       metadata: { name },
-      spec: {
-        accessModes,
-        storageClassName,
-        volumeMode,
-        capacity: resources?.requests,
-        claimRef: { namespace: metadata.namespace, name: metadata.name },
-        nfs: { server: "stand-in.invalid", path: `/${name}` },
-      },
-    });
+      spec: { accessModes, storageClassName, volumeMode, capacity: resources?.requests, claimRef },
+    };
+    if (volumeName) {
+      if (!this.needs.some((need) => need.kind === "PersistentVolume" && need.name === name)) return;
+      this.supplied.set(keyOfObject({ kind: "PersistentVolume", name }), { kind: "PersistentVolume", name });
+      await cluster.apply({
+        ...volume,
+        spec: { ...volume.spec, nfs: { server: "stand-in.invalid", path: `/${name}` } },
+      });
+    } else if (findPopulator(spec) || this.lacksProvisioner(storageClassName)) {
+      const classes = await cluster.list<StorageClass>("storageclasses");
+      const policy = classes.find((each) => each.metadata.name === storageClassName)?.reclaimPolicy ?? "Delete";
+      await cluster.apply(SHARED_DRIVER_OBJECT.object);
+      await cluster.apply(
+        asProvisioned({ ...volume, spec: { ...volume.spec, persistentVolumeReclaimPolicy: policy } }),
+      );
+    }
+  }
+
+  private lacksProvisioner(className: string | undefined): boolean {
+    const isClass = ({ object }: DefinedObject) => object.kind === "StorageClass" && object.metadata.name === className;
+    return listProvisionerNeeds({ namespace: "", objects: this.revision?.objects.filter(isClass) ?? [] }).length > 0;
   }
 }

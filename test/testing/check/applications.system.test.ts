@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { edited } from "../../diagnosis/data/support.js";
 import {
+  claim,
   deployment,
   job,
   type Manifest,
@@ -22,10 +23,12 @@ import {
   syncOptions,
   withMarks,
 } from "./gitops.js";
-import { chart, createProject, withClaim } from "./support.js";
+import { chart, createProject, named, withClaim } from "./support.js";
 
 const settings = manifest("v1", "ConfigMap", "settings");
 const app = withClaim("uploads") as Manifest[];
+const dataSourceRef = { apiGroup: "backup.example.com", kind: "Restore", name: "uploads" };
+const restored = [named(claim({ dataSourceRef }), "uploads"), app[1]] as Manifest[];
 const database = (storage = "1Gi", whenDeleted = "Retain") => [
   service({}, { clusterIP: "None" }),
   edited(statefulSet(), ({ spec }) => {
@@ -75,6 +78,8 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the upgrade of rendered a
       [...ofRelease("a", settings), ...inTea],
       expect.arrayContaining(["error DeletedObject", "error ErasedClaim"]),
     ],
+    ["a claim that a populator fills", kustomized({}, restored), kustomized({}, [...restored, settings]), []],
+    ["the removal of such a claim", kustomized({}, restored), kustomized({}, [settings]), ["error ErasedClaim"]],
     ["a refused update", kustomized({}, database()), kustomized({}, database("2Gi")), ["error RefusedUpdate"]],
     [
       "a forced update that erases",

@@ -164,6 +164,15 @@ describe.runIf(hasTool("helm"))("the values files in a chart's folder ci", () =>
     expect(outcomes).toEqual(expected);
   });
 
+  it("replace defaults that the old revision could not install", async () => {
+    const project = createProject({ ...template(".Values.name"), ...VALUES, "chart/values.yaml": "name: Not_Valid" });
+    const { code, stdout } = await project.commitAndChange({}).check("chart --against HEAD");
+    expect(stdout).toMatch(
+      /^passed: chart \(ci.a-values.yaml\).*the default values, with which HEAD does not install/s,
+    );
+    expect(code).toBe(0);
+  });
+
   it("are left out with -f", async () => {
     const project = createProject({ ...OPTIONAL, ...VALUES });
     expect(await listSelected(project, "chart", undefined, { valuesFiles: ["chart/ci/other.yaml"] })).toEqual([

@@ -57,6 +57,10 @@ function withStandInDisk(volume: PersistentVolume): PersistentVolume {
   };
 }
 
+/** Returns a volume that the driver of `SHARED_DRIVER_OBJECT` seems to have created, and erases if its policy says so. */
+export const asProvisioned = (volume: PersistentVolume): PersistentVolume =>
+  withStandInDisk({ ...volume, metadata: { ...volume.metadata, annotations: { [PROVISIONED_BY]: SHARED_DRIVER } } });
+
 function withStandInDriver(storageClass: StorageClass): StorageClass {
   const { parameters, allowedTopologies, ...rest } = storageClass;
   return {
@@ -85,10 +89,10 @@ export function inventVolumes(items: readonly ManifestObject[]): ManifestObject[
     if (object.kind !== "PersistentVolumeClaim") return [];
     const { metadata, spec } = object as PersistentVolumeClaim;
     if (!spec?.volumeName || known.has(spec.volumeName)) return [];
-    const volume = withStandInDisk({
+    const volume = asProvisioned({
       apiVersion: "v1",
       kind: "PersistentVolume",
-      metadata: { name: spec.volumeName, annotations: { [PROVISIONED_BY]: SHARED_DRIVER } },
+      metadata: { name: spec.volumeName },
       spec: {
         accessModes: spec.accessModes,
         capacity: spec.resources?.requests,
