@@ -3,7 +3,9 @@ import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
+import { toGateOverrides } from "../../api/kinds/releases/gate-overrides.js";
 import { getRelease } from "../../api/kinds/releases/index.js";
+import { resultOrError } from "../../api/machinery/unless-throws.js";
 import { EXPORT_INDEX_FILE } from "../../cluster/manifests/export-folder.js";
 import { toClusterOptions } from "../../cluster/options/flags/cluster-options.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
@@ -90,7 +92,11 @@ export async function runPathCheck(paths: readonly string[], request: PathCheckR
   const given = await toClusterOptions(clusterFlags, warn);
   const recordedVersion = recording === undefined ? undefined : await readRecordedVersion(recording);
   const cluster = { ...given, kubernetesVersion: given.kubernetesVersion ?? recordedVersion };
-  const platform = `Kubernetes ${getRelease(cluster.kubernetesVersion).version}, environment ${cluster.environment ?? "local"}`;
+  const { version } = getRelease(cluster.kubernetesVersion);
+  // A cluster would refuse these only after the rendering, which can take minutes.
+  const gates = resultOrError(Error, () => toGateOverrides(cluster.featureGates ?? {}, version));
+  if (gates instanceof Error) throw new UserError(gates.message, NO_VERDICT);
+  const platform = `Kubernetes ${version}, environment ${cluster.environment ?? "local"}`;
   // A log has no line that could be overwritten.
   const onRehearsed = process.stderr.isTTY ? undefined : printStderr;
   const reports = await checkPaths(paths, { ...request, cluster, onProgress: printProgress, onRehearsed }).catch(

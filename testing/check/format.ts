@@ -105,8 +105,26 @@ export function formatTotal(all: readonly PathReport[], style: ReportStyle): str
   return `${verdict}: ${pluralize(reports.length, noun)} (${counts})`;
 }
 
+/** Each rendering of a chart shows the same mistake. `printed` maps the findings of earlier reports to their names. */
+function withoutPrinted(
+  blocks: readonly (readonly string[])[],
+  report: PathReport,
+  printed: Map<string, string>,
+): string[] {
+  const name = nameUnit(report);
+  const findFirst = (block: readonly string[]): string => printed.getOrInsert([report.path, ...block].join("\n"), name);
+  const groups = [...Map.groupBy(blocks, findFirst)];
+  return groups.flatMap(([first, own]) =>
+    first === name ? own.flat() : `${pluralize(own.length, "finding")} as for ${first}`,
+  );
+}
+
 /** The first line has the verdict. */
-export function formatPathReport(report: PathReport, style: ReportStyle): string[] {
+export function formatPathReport(
+  report: PathReport,
+  style: ReportStyle,
+  printed = new Map<string, string>(),
+): string[] {
   const { steps, needs, objects, reason, remark } = report;
   const findings = report.findings
     .filter(({ code }) => style.allNotes || code !== NOT_RUN)
@@ -121,7 +139,7 @@ export function formatPathReport(report: PathReport, style: ReportStyle): string
     ...advice.map((line) => `  ${line}`),
     ...(remark ? [`  ${remark}`] : []),
     ...formatChanges(report),
-    ...blocks.flat(),
+    ...withoutPrinted(blocks, report, printed),
     ...section(
       "allowed removals:",
       report.allowedRemovals.map(({ what, by }) => `  ${what} (${by})`),
@@ -137,8 +155,9 @@ export function formatPathReport(report: PathReport, style: ReportStyle): string
 export function formatReports(reports: readonly PathReport[], style: ReportStyle): string[] {
   const skipped = formatSkipped(reports, style);
   if (reports.length === 1 && !reports[0].isUnchanged) return [...formatPathReport(reports[0], style), ...skipped];
-  const printed = reports.filter(isPrinted).flatMap((report) => ["", ...formatPathReport(report, style)]);
-  return [formatTotal(reports, style), ...skipped, ...printed];
+  const printed = new Map<string, string>();
+  const lines = reports.filter(isPrinted).flatMap((report) => ["", ...formatPathReport(report, style, printed)]);
+  return [formatTotal(reports, style), ...skipped, ...lines];
 }
 
 /** Source: GitHub's documentation of workflow commands. */

@@ -165,6 +165,8 @@ function adviseOnRefusedUpdate(finding: FileFinding, { step, refusedFields = [] 
   const refusal = { ...finding, message: [cause, ...facts].join("\n") };
   // No replacement helps a chart that refuses its own next version.
   if (step.type === "self-upgrade") return withFix(refusal, "give that field a value that stays the same");
+  // Deleting a claim would erase its data.
+  if (finding.object.kind === "PersistentVolumeClaim") return refusal;
   return withFact(
     refusal,
     "if you will delete the object yourself before the upgrade, tell this check with the annotation mockube.dev/replace and any new value",
@@ -205,6 +207,8 @@ export function judgeFindings(
         { ...finding, severity: "warning" },
         "Flux keeps the old value if the chart reads it with lookup, which a renderer cannot do",
       );
+    if (finding.code === "StaleSecret" && step.type === "sync")
+      finding = withFact(finding, "Argo CD renders the chart for each sync, and its lookup finds nothing");
     finding =
       finding.code === "RefusedUpdate"
         ? adviseOnRefusedUpdate(finding, sighting)

@@ -109,13 +109,14 @@ async function readManifestFile(file: string, content: Buffer, notes: RenderNote
 }
 
 /** What a renderer has printed by mistake could hide objects, which would then seem to be removed or absent. */
-export async function readCommandOutput(output: Buffer, file: string, notes: RenderNotes): Promise<DefinedObject[]> {
+export async function readCommandOutput(output: Buffer, notes: RenderNotes): Promise<DefinedObject[]> {
+  const file = "the output of --render";
   const { objects, problems } = await scanManifests(decodeText(output), file);
   // The problem's own words could quote a Secret.
   const problem = problems.find(({ type, value }) => type !== "duplicate-keys" && !isSettings(value));
   if (problem || objects.length === 0)
     throw new NoVerdictError(
-      `the output of --render has ${problem ? `something else than manifests at line ${problem.line}` : "no objects"}\nThe command must print only YAML or JSON objects, and its messages on standard error`,
+      `${file} has ${problem ? `something else than manifests at line ${problem.line}` : "no objects"}\nThe command must print only YAML or JSON objects, and its messages on standard error`,
     );
   const manifests = objects.filter(({ object }) => !isSettings(object));
   if (manifests.length < objects.length) notes.notChecked.push({ what: "the settings of a tool", file });

@@ -21,7 +21,9 @@ export function formatMarkdown(reports: readonly PathReport[], style: Omit<Repor
   const rankOf = ({ verdict }: PathReport): number => VERDICT_ORDER.indexOf(verdict);
   let room = MAX_LENGTH;
   const sorted = reports.filter(isPrinted).sort((a, b) => rankOf(a) - rankOf(b));
-  for (const whole of [formatSkipped(reports, style), ...sorted.map((report) => formatPathReport(report, style))]) {
+  const printed = new Map<string, string>();
+  const texts = sorted.map((report) => formatPathReport(report, style, printed));
+  for (const whole of [formatSkipped(reports, style), ...texts]) {
     const lines = whole.map((line) => shorten(line, MAX_LINE_LENGTH));
     const kept: string[] = [];
     for (const line of lines) {

@@ -4,6 +4,7 @@
  */
 import { groupOf } from "../../api/kinds/kind.js";
 import { KINDS } from "../../api/kinds/registry.js";
+import { compareQuantity, isQuantity } from "../../api/machinery/quantity.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { isCrd } from "../../cluster/manifests/order.js";
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
@@ -87,11 +88,12 @@ export function listNeeds(revision: RenderedRevision): NamedNeed[] {
 
 export function listExpansionNeeds(revision: RenderedRevision, old: RenderedRevision): ClusterNeed[] {
   const former = indexOf(old);
-  const sizeOf = ({ object }: DefinedObject) => fieldOf(object.spec, "resources", "requests", "storage");
+  const sizeOf = ({ object }: DefinedObject) => String(fieldOf(object.spec, "resources", "requests", "storage"));
+  const isLarger = (a: string, b: string): boolean => isQuantity(a) && isQuantity(b) && compareQuantity(a, b) > 0;
   return [...indexOf(revision)].flatMap(([key, item]) => {
     const before = item.object.kind === "PersistentVolumeClaim" && former.get(key);
     const name = `that lets claim ${item.object.metadata.name} grow`;
-    return before && sizeOf(before) !== sizeOf(item)
+    return before && isLarger(sizeOf(item), sizeOf(before))
       ? { kind: "StorageClass", name, file: item.file, isNew: true }
       : [];
   });

@@ -50,7 +50,7 @@ async function readManifests(
   notes: RenderNotes,
 ): Promise<DefinedObject[]> {
   const { render, namespace = "default" } = run.options;
-  if (render !== undefined) return readCommandOutput(await runRenderCommand(run, tree, root), shown(root), notes);
+  if (render !== undefined) return readCommandOutput(await runRenderCommand(run, tree, root), notes);
   const contents =
     files[0] === STANDARD_INPUT ? [await readStream(process.stdin, "standard input")] : await tree.read(files);
   const named = files.map((file, i) => [file, contents[i]] as const);

@@ -130,6 +130,13 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the upgrade of rendered a
     expect(code).toBe(1);
   });
 
+  it("removes an Application without waiting for its finalizer", async () => {
+    const { code, stdout } = await check([...synced({}, app), settings], [settings], "");
+    expect(stdout).toContain("[ErasedClaim]");
+    expect(stdout).not.toContain("finalizer");
+    expect(code).toBe(1);
+  });
+
   it("says that a claim with a new owner can be erased", async () => {
     const { code, stdout } = await check(ofKustomization("a", ...app), ofKustomization("b", ...app), "");
     expect(stdout).toMatch(/^error: .*the data on claim uploads can be erased \[ErasedClaim\]\n {2}its owner changes/m);

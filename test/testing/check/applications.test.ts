@@ -90,7 +90,7 @@ describe("the applications that get a cluster", () => {
 
   it("say that deletion is assumed without a definition", () => {
     const [unit] = divide(ofRelease("b", map("b"), claim()), b);
-    expect(unit.remark).toBe("the input lacks HelmRelease default/b, so it is assumed to delete what it loses");
+    expect(unit.remark).toBe("the input lacks HelmRelease default/b, so mockube assumes that it prunes");
   });
 });
 

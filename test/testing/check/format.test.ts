@@ -19,6 +19,15 @@ const passed: PathReport = { ...EMPTY, path: "blog", verdict: "passed" };
 const failed: PathReport = { ...EMPTY, path: "shop", verdict: "failed", findings: [seen("error", "NotReady").finding] };
 
 describe("the text of a report", () => {
+  it("prints a finding once for all values of a chart, but again for another path", () => {
+    const lines = formatReports(
+      [failed, { ...failed, valuesFile: "ci/a-values.yaml" }, { ...failed, path: "blog" }],
+      STYLE,
+    );
+    expect(lines.filter((line) => line.endsWith("[NotReady]"))).toHaveLength(2);
+    expect(lines).toContain("1 finding as for shop");
+  });
+
   it("begins with the verdict, its remark and the changes", () => {
     const changes = [
       { kind: "Service", name: "kept", fate: "changed" },

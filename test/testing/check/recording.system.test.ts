@@ -52,6 +52,11 @@ describe.skipIf(!hasTool("helm") || !hasTool("kubectl"))("check --against a reco
 
     await production.record("");
     expect(await refusal("chart --against prod")).toMatch(/--secrets.*sensitive/);
+    const login = manifest("v1", "Secret", "login");
+    production.write({ "secret.yaml": login, "both.yaml": [login, app()] });
+    expect(await refusal("secret.yaml --against prod")).toContain("Record again with --secrets");
+    const partial = await production.check("both.yaml --against prod");
+    expect(partial.stdout).toContain("any change of secret/login, which prod lacks without record --secrets");
     await production.record("--secrets -n default");
     expect(await refusal("chart --against prod --release store")).toContain("It has: shop -n default");
     expect(await refusal("plain.yaml --against prod")).toContain("has none of its objects");

@@ -107,6 +107,12 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a repository
     expect(stripVTControlCharacters(stdout)).toMatch(expected);
   });
 
+  it("refuses a feature gate before it renders anything", async () => {
+    const { code, stderr } = await createProject(REPOSITORY).check(". --render false --feature-gates NoSuchGate=true");
+    expect(stderr).toContain("cannot set feature gate NoSuchGate");
+    expect(code).toBe(2);
+  });
+
   it("passes without a rehearsal if nothing has changed, and names ten of the rest", async () => {
     const names = Array.from({ length: 12 }, (_, i) => `c${i + 10}`);
     const project = createProject(

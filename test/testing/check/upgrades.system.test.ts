@@ -322,6 +322,15 @@ describe.runIf(hasTool("kubectl"))("the check of kustomizations and manifests", 
     expect(await project.check(". --against HEAD")).toMatchObject({ code: 0 });
   });
 
+  it("refuses to shrink a claim, and does not suggest deleting it", async () => {
+    const [data, app] = withClaim("data");
+    const smaller = edited(data, ({ spec }) => Object.assign(spec.resources, { requests: { storage: "1Mi" } }));
+    const project = createProject({ "old/app.yaml": [data, app], "new/app.yaml": [smaller, app] });
+    const { code, stdout } = await project.check("new --against old");
+    expect(stdout).not.toMatch(/mockube.dev.replace|lets claim data grow/);
+    expect(code).toBe(1);
+  });
+
   it("lets a claim of the default class grow, and says that the class must allow it", async () => {
     const [data, app] = withClaim("data");
     const larger = edited(data, ({ spec }) => Object.assign(spec.resources, { requests: { storage: "2Gi" } }));

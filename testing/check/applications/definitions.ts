@@ -90,7 +90,8 @@ function findGap(
   }
   if (hadObjects === hasObjects) return undefined;
   const cause = `${name} is in both revisions, but only the ${hadObjects ? "old" : "new"} one has its objects`;
-  return { key, cause, remedy: "Make sure that the renderer does not skip it", preventsRehearsal: true };
+  const remedy = "Make sure that the renderer does not skip it. If it is meant to be empty, remove its definition too";
+  return { key, cause, remedy, preventsRehearsal: true };
 }
 
 export function findGaps(change: RevisionChange, changed: ReadonlySet<string>): VerdictGap[] {

@@ -5,6 +5,7 @@ import { indexOf, nameOf, typeOf } from "../needs.js";
 import { type DefinedObject, NoVerdictError, type RenderedRevision } from "../types.js";
 import { listApplications, ownerOf, trackWithArgoCd, withOwnersNamespaces, withoutOwnerMarks } from "./owners.js";
 import { hasFluxOption, hookTimeOf } from "./protection.js";
+import { ARGO_FINALIZER } from "./pruning.js";
 
 const mayBeOfKustomization = ({ object }: DefinedObject): boolean =>
   (ownerOf(object)?.kind ?? "Kustomization") === "Kustomization";
@@ -17,6 +18,15 @@ const isOnlyCreated = (item: DefinedObject): boolean =>
   mayBeOfKustomization(item) && hasFluxOption(item.object, "ssa", "ifnotpresent");
 
 export const isSkippedHook = ({ object }: DefinedObject): boolean => hookTimeOf(object) === "never";
+
+/** mockube takes the place of the controller that would remove this finalizer. */
+function withoutArgoFinalizer(item: DefinedObject): DefinedObject {
+  const { written = item.object } = item;
+  const { finalizers } = written.metadata;
+  if (written.kind !== "Application" || !Array.isArray(finalizers)) return item;
+  const others = finalizers.filter((name) => !String(name).startsWith(ARGO_FINALIZER));
+  return { ...item, written: { ...written, metadata: { ...written.metadata, finalizers: others } } };
+}
 
 /** A renderer may have written the namespace in only one of them. */
 function isSameObject(a: DefinedObject, b: DefinedObject): boolean {
@@ -47,7 +57,7 @@ export function asDeployed(revision: RenderedRevision, name: string, application
   const { namespace } = revision;
   function select(all: readonly DefinedObject[]): DefinedObject[] {
     const marked = application ? all.map((item) => trackWithArgoCd(item, application, namespace)) : all;
-    const applied = marked.filter((item) => !isSkippedHook(item));
+    const applied = marked.filter((item) => !isSkippedHook(item)).map(withoutArgoFinalizer);
     return withoutDuplicates({ namespace, objects: withOwnersNamespaces(applied) }, name);
   }
   const objects = select(revision.objects);

@@ -25,7 +25,7 @@ function compare(change: RevisionChange): RevisionComparison {
     Map.groupBy(revision.objects, (item) => keyOfObject(nameOf(item, revision))),
   );
   const contentOf = (items: readonly DefinedObject[] = []) =>
-    items.map(({ object, written, original }) => [written ?? object, original]);
+    items.map(({ object, written, original }) => [object, written, original]);
   const keys = [...before.keys(), ...after.keys()];
   const changed = new Set(
     keys.filter((key) => !isDeepStrictEqual(contentOf(before.get(key)), contentOf(after.get(key)))),
@@ -47,8 +47,7 @@ function listRemarks(change: RevisionChange): string[] {
         `Flux uninstalls ${name} first, because its ${release.field} changes from ${release.from} to ${release.to}`,
       );
     const deletes = own.some(({ action, isRace }) => action === "prune" || isRace);
-    if (deletes && !before.definition)
-      remarks.push(`the input lacks ${name}, so it is assumed to delete what it loses`);
+    if (deletes && !before.definition) remarks.push(`the input lacks ${name}, so mockube assumes that it prunes`);
     const kept = own
       .filter(({ action }) => action === "keep")
       .map(({ item }) => formatTarget(nameOf(item, change.old)));
@@ -77,7 +76,8 @@ function describeGroup(unit: RenderedUnit, comparison: RevisionComparison, group
   const change = group.selectRevisions();
   const files = new Set(change.current.objects.map(({ file }) => file));
   const needs = unit.needs.filter(({ file }) => files.has(file));
-  const part = withChange({ ...unit, owners, needs, isRemoved: !group.hasObjects }, change, gaps);
+  const isRemoved = !group.hasObjects && !gaps.some(({ preventsRehearsal }) => preventsRehearsal);
+  const part = withChange({ ...unit, owners, needs, isRemoved }, change, gaps);
   return group.hadObjects ? part : { ...part, old: undefined };
 }
 

@@ -18,7 +18,7 @@ export interface RevisionChange {
   readonly current: RenderedRevision;
 }
 
-const ARGO_FINALIZER = "resources-finalizer.argocd.argoproj.io";
+export const ARGO_FINALIZER = "resources-finalizer.argocd.argoproj.io";
 const SEVERITY: readonly Pruning[] = ["keep", "manual", "delete"];
 
 const worstOf = (all: readonly Pruning[]): Pruning => SEVERITY.findLast((each) => all.includes(each)) ?? "delete";

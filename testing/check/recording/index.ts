@@ -88,6 +88,11 @@ function assertManagers({ folder }: Recording, items: readonly ManifestObject[])
 function assertInstalled(recording: Recording, current: RenderedRevision, own: readonly ManifestObject[]): void {
   const isShared = ({ object }: Pick<ManifestObject, "object">): boolean => object.kind === "Namespace";
   if (!own.every(isShared) || current.objects.every(isShared)) return;
+  const others = listNames(current).filter(({ kind }) => kind !== "Namespace");
+  if (others.every((name) => name.kind === "Secret" && recording.findGap(name) === "kind"))
+    throw new NoVerdictError(
+      `${recording.folder} has no Secrets, and the path has nothing else\nRecord again with --secrets`,
+    );
   const recorded = formatList(recording.entries.flatMap(({ namespace }) => namespace ?? []).sort());
   throw new NoVerdictError(
     `${recording.folder} has none of its objects in namespace ${formatList([...listNamespaces([current])])}. It has the namespaces: ${recorded || "none"}\nName yours with -n. If the path is new, leave --against out`,
@@ -183,8 +188,10 @@ async function addRecordedRevision(
   const omissions = listOmissions(recording, listNamespaces([current, old]), loaded, invented.length > 0);
   if (own.some(({ object }) => object.kind === "ResourceQuota"))
     omissions.push("how much other workloads use of the quotas that this path defines");
-  if (unknown.length > 0)
-    omissions.push(`the drift of ${formatList(unknown.map(formatTarget))}, which ${recording.folder} does not cover`);
+  if (unknown.length > 0) {
+    const flag = unknown.some(({ kind }) => kind === "Secret") ? " without record --secrets" : "";
+    omissions.push(`any change of ${formatList(unknown.map(formatTarget))}, which ${recording.folder} lacks${flag}`);
+  }
   return {
     ...unit,
     // Without any values in its flags, Helm would take those of the release.
