@@ -27,8 +27,11 @@ async function dependenciesOf(folder: string): Promise<ChartDependency[]> {
   return (await Promise.all(files.map(parseChartFile))).flatMap(({ dependencies }) => dependencies ?? []);
 }
 
+/** For a folder or an archive in the folder `charts`. */
+export const chartNameOf = (entry: string): string => entry.replace(/-v?\d+\.\d.*\.tgz$/, "");
+
 const listVendored = (folder: string, name: string): string[] =>
-  readableEntries(path.join(folder, "charts")).filter((entry) => entry.replace(/-v?\d+\.\d.*\.tgz$/, "") === name);
+  readableEntries(path.join(folder, "charts")).filter((entry) => chartNameOf(entry) === name);
 
 /** An archive that Git does not track is left over from an earlier build, and would hide a change of its source. */
 async function removeLeftovers({ tree, scratch, notes }: ChartCopying, source: string, target: string, name: string) {

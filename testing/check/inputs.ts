@@ -5,6 +5,7 @@ import { decodeText } from "../../api/kinds/text.js";
 import { isRecord } from "../../api/machinery/exact.js";
 import { isArchiveName } from "./archive.js";
 import { parseChartFile } from "./chart-files.js";
+import { chartNameOf } from "./dependencies.js";
 import { listPaths, readDocuments, readKustomization } from "./kustomization.js";
 import { mayBeManifest } from "./manifests.js";
 import { isBelow, type RevisionTree } from "./trees.js";
@@ -24,7 +25,7 @@ interface Inputs {
 
 const LOCAL_DEPENDENCY = "file://";
 const CHART_FILES = new Set(["Chart.yaml", "requirements.yaml"]);
-const LOCK_FILES = new Set(["Chart.lock", "requirements.lock"]);
+const LOCK_FILES = ["Chart.lock", "requirements.lock"];
 const GENERATOR_FIELDS = /^(envs?|files)$/i;
 /** Only such a file can have the settings of a transformer or a generator, which name further files. */
 const PLUGIN_SETTINGS = /\bbuiltin\b|config\.kubernetes\.io\/function|ksops/;
@@ -49,13 +50,17 @@ async function compareFiles({ tree, oldTree }: RevisionPair, files: readonly str
 async function addChart(tree: RevisionTree, chart: string, inputs: Inputs): Promise<void> {
   if (inputs.paths.has(chart)) return;
   inputs.paths.add(chart);
-  for (const file of await tree.listFiles(chart)) {
-    const [folder, name] = [path.dirname(file), path.basename(file)];
-    const isDownload = isArchiveName(file) && path.basename(folder) === "charts";
-    if (isDownload || LOCK_FILES.has(name)) inputs.borrowed.add(file);
-    if (!CHART_FILES.has(name)) continue;
+  const files = await tree.listFiles(chart);
+  for (const file of files.filter((each) => CHART_FILES.has(path.basename(each)))) {
+    const folder = path.dirname(file);
     const { dependencies } = await parseChartFile((await tree.read([file]))[0]);
-    for (const address of listStrings(dependencies).filter((text) => text.startsWith(LOCAL_DEPENDENCY))) {
+    const texts = listStrings(dependencies);
+    // Helm also renders an archive that is no dependency.
+    const archives = files.filter((each) => isArchiveName(each) && path.dirname(each) === path.join(folder, "charts"));
+    for (const archive of archives)
+      if (texts.includes(chartNameOf(path.basename(archive)))) inputs.borrowed.add(archive);
+    for (const name of LOCK_FILES) inputs.borrowed.add(path.join(folder, name));
+    for (const address of texts.filter((text) => text.startsWith(LOCAL_DEPENDENCY))) {
       const dependency = path.resolve(folder, address.slice(LOCAL_DEPENDENCY.length));
       if (tree.mayRead(dependency)) await addChart(tree, dependency, inputs);
     }
@@ -105,6 +110,8 @@ async function addKustomization(revisions: RevisionPair, folder: string, inputs:
 /** A command may read whatever its folder has, and the files that it names. */
 async function addCommand({ tree }: RevisionPair, folder: string, command: string, inputs: Inputs): Promise<void> {
   inputs.paths.add(folder);
+  // A new lock file can change what the command downloads.
+  for (const name of LOCK_FILES) inputs.borrowed.delete(path.join(folder, name));
   for (const word of command.split(/[\s'"`;&|<>()=]+/)) {
     // The beginning of such a word can be a variable for the root of the repository.
     const files = [path.resolve(folder, word), path.join(tree.boundary, word.replace(/^\$[^/]*/, ""))];

@@ -52,7 +52,8 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a repository
   it.each([
     ["nothing", {}, []],
     ["files that nothing uses", { "files/notes.txt": "2", "package.json": "[]", "prod/README.md": "a" }, []],
-    ["a downloaded dependency", { "charts/blog/charts/a-1.0.0.tgz": "", "charts/blog/Chart.lock": "" }, []],
+    ["a downloaded dependency", { "charts/shop/charts/db-1.0.0.tgz": "", "charts/shop/Chart.lock": "" }, []],
+    ["a packed subchart that is no dependency", { "charts/blog/charts/db-1.0.0.tgz": "" }, ["charts/blog"]],
     ["a template", chart(map("other"), "charts/blog"), ["charts/blog"]],
     ["a new file of a chart", { "charts/blog/files/a": "" }, ["charts/blog"]],
     ["a dependency of a dependency", { "charts/common/templates/all.yaml": undefined }, ["charts/db", "charts/shop"]],
@@ -78,6 +79,16 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a repository
     ]);
     project.write({ "files/values.yaml": "a: 2" });
     expect(await listSelected(project, "charts", "HEAD", { valuesFiles: ["files/values.yaml"] })).toHaveLength(3);
+  });
+
+  it("counts a new lock file, and a script that --prepare names", async () => {
+    const project = createProject({ ...REPOSITORY, "prepare.sh": "" }).commitAndChange({
+      "charts/blog/Chart.lock": "",
+    });
+    const options = { prepare: "sh ../../prepare.sh" };
+    expect(await listSelected(project, "charts", "HEAD", options)).toEqual(["charts/blog"]);
+    project.write({ "prepare.sh": "true" });
+    expect(await listSelected(project, "charts", "HEAD", options)).toHaveLength(3);
   });
 
   it("follows --all and --exclude, and always checks a chart that is named", async () => {
