@@ -19,7 +19,7 @@ export function nameUnit({ path, valuesFile, owners }: Pick<PathReport, "path" |
 export const isPrinted = ({ isUnchanged, findings }: PathReport): boolean => !isUnchanged || findings.length > 0;
 
 /** Lists each application on its own, also if several would share a cluster. */
-export function listUnchanged(reports: readonly PathReport[]): string[] {
+function listUnchanged(reports: readonly PathReport[]): string[] {
   const unchanged = reports.filter(({ isUnchanged }) => isUnchanged);
   return unchanged.flatMap((report) => (report.owners?.length ? report.owners.map(formatOwner) : nameUnit(report)));
 }
