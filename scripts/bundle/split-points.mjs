@@ -13,6 +13,7 @@ export const DEFERRED_MODULES = [
   "client/kubeconfig/server-access.ts",
   "cluster/state/entries.ts",
   "controllers/volume/index.ts",
+  "diagnosis/findings/codes.ts",
   "kubelet/node/status.ts",
   "server/auth/ca.ts",
   "server/codec/yaml.ts",

@@ -63,7 +63,7 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a repository
     ["a transformer's file", { "test/patch.yaml": { ...map("base"), data: { a: "1" } } }, ["test"]],
     ["the values of helmCharts", { "files/values.yaml": "a: 2" }, ["remote"]],
     ["a manifest", { "loose/map.yaml": map("other") }, ["."]],
-    ["the settings of a tool", { "loose/skaffold.yaml": "apiVersion: skaffold/v4\nkind: Config" }, []],
+    ["a file that is left out", { "loose/skaffold.yaml": "apiVersion: skaffold/v4\nkind: Config" }, ["."]],
     ["a deleted chart", without(namedChart("blog", "")), ["charts/blog"]],
   ])("selects the right units after a change of %s", async (_, changes, expected) => {
     const project = createProject(REPOSITORY).commitAndChange({ ...UNTRACKED, ...changes });
