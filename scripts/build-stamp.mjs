@@ -16,6 +16,7 @@ export const MADE_OF = [
     "cli",
     "client",
     "cluster",
+    "containers",
     "simulation",
     "controllers",
     "diagnosis",

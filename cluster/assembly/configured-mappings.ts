@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { toReference } from "../../api/machinery/image-reference.js";
 import { inEnglish } from "../../client/explanations/phrase.js";
+import { databaseOfName } from "../../containers/databases/index.js";
 import { explainHold } from "../../kubelet/pod/hold.js";
 import { findOuterIds } from "../../runtimes/common/user-ids.js";
 import type { ProcessLauncher } from "../../runtimes/local/launcher/index.js";
@@ -14,7 +15,6 @@ import {
   summarizeMapping,
 } from "../../runtimes/local/mapping.js";
 import { listServerPrograms, resolveProgram } from "../../runtimes/local/resolve-program.js";
-import { serverOfMapping } from "../../runtimes/local/servers.js";
 import type { ImageHold } from "../../simulation/container/index.js";
 import { findImageName } from "../../simulation/modules/names.js";
 import type { Programs } from "../../simulation/modules/types.js";
@@ -29,7 +29,7 @@ function* checkMapping({ image, command }: ImageMapping, cwd: string, programs: 
   ))
     yield `image ${name} has both a module and a run entry, so the module is ignored`;
   try {
-    const server = !command && serverOfMapping(image);
+    const server = !command && databaseOfName(image);
     if (server) listServerPrograms(server);
     else resolveProgram(command ?? [], cwd);
   } catch (error) {

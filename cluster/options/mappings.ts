@@ -1,8 +1,9 @@
 /** Validates the `run` option. */
+
 import { isRecord } from "../../api/machinery/exact.js";
 import { parseReference } from "../../api/machinery/image-reference.js";
+import { DATABASES, databaseOfName } from "../../containers/databases/index.js";
 import { CWD_ACCESS_MODES, type ImageMapping } from "../../runtimes/local/mapping.js";
-import { SERVER_IMAGES, serverOfMapping } from "../../runtimes/local/servers.js";
 import { findOptionProblems, flag, isNonEmptyString, isPort, type OptionRule, oneOf } from "../arguments/rules.js";
 
 export const isImageName = (value: unknown): boolean =>
@@ -35,8 +36,9 @@ interface MappingProblem {
 
 /** Returns the problem of a mapping without a command, and the field that it concerns. */
 function checkServerMapping(mapping: Record<string, unknown>): [text: string, field: string] | undefined {
-  if (!serverOfMapping(String(mapping.image)))
-    return [`image ${mapping.image} needs a command. Only these run without one: ${SERVER_IMAGES.join(", ")}`, ""];
+  const serverImages = DATABASES.map(({ image }) => image.replace("library/", ""));
+  if (!databaseOfName(String(mapping.image)))
+    return [`image ${mapping.image} needs a command. Only these run without one: ${serverImages.join(", ")}`, ""];
   if (mapping.network === "host") return ["without a command, the server uses the pod's network", "network"];
   const field = ["cwdAccess", "args", "mounts", "ports"].find((name) => mapping[name] !== undefined);
   return field ? [`${field} applies only to a mapping with a command`, field] : undefined;

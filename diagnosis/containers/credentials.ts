@@ -1,7 +1,9 @@
 /** Selects the Secret values that a program may have stored with its data, or used to encrypt it. Pure. */
+
 import { createHash } from "node:crypto";
 import type { Pod } from "../../client/api.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
+import { DATABASES } from "../../containers/databases/index.js";
 import type { ConfigLookup } from "../../kubelet/pod/start-inputs.js";
 import { environmentOf, listMountedSettings, type Setting } from "./settings.js";
 
@@ -17,7 +19,8 @@ const MAX_CREDENTIALS = 32;
 const STORED_NAME =
   /passw|passphrase|(^|[-_.])(pass|pwd?)$|(encryption|fernet|master|secret)[-_.]?key|(admin|root)[-_.]?token/i;
 /** Redis and the servers that imitate it read their password at each start. */
-const REDIS_LIKE = "redis|valkey|keydb|dragonfly";
+const IN_MEMORY_NAMES = DATABASES.filter(({ isInMemory }) => isInMemory).map(({ product }) => product.toLowerCase());
+const REDIS_LIKE = [...IN_MEMORY_NAMES, "keydb", "dragonfly"].join("|");
 const REDIS_LIKE_IMAGE = new RegExp(`(^|/)(${REDIS_LIKE})[^/]*$`);
 /** The other names are logins at outside services. */
 const UNSTORED_NAME = new RegExp(`${REDIS_LIKE}|smtp|aws|s3`, "i");

@@ -12,10 +12,7 @@ import { environmentOf, readEntries } from "./settings.js";
 export const toAbsolute = (path: string): string => posix.resolve("/", path);
 
 /** Whether the container runs the database server rather than a client, such as a backup Job. */
-export function runsServer(
-  { command = [], args = [] }: Container,
-  { executablePattern, datalessMode }: DatabaseImage,
-): boolean {
+export function runsServer({ command = [], args = [] }: Container, { programs, datalessMode }: DatabaseImage): boolean {
   const argv = [...command, ...args];
   if (datalessMode?.test(argv.join(" "))) return false;
   // Assume that the image's default server runs if there are no arguments, or they start with an option or a config
@@ -24,7 +21,7 @@ export function runsServer(
   // Matches the server's executable, with an optional directory, at the start of a shell command or after `exec` or
   // `entrypoint.sh`.
   const invocation = new RegExp(
-    `(^|[;&\\n]|\\bexec |entrypoint\\.sh )[ \\t]*([\\w./-]{0,200}/)?(${executablePattern})(\\s|$)`,
+    `(^|[;&\\n]|\\bexec |entrypoint\\.sh )[ \\t]*([\\w./-]{0,200}/)?(${programs.join("|")})(\\s|$)`,
   );
   // An argument with whitespace may be a script, so it is also tested by itself.
   return [argv.join(" "), ...argv.filter((word) => /\s/.test(word))].some((line) => invocation.test(line));

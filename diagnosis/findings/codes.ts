@@ -231,7 +231,7 @@ export const FINDINGS = {
   ),
   DataNotOnClaim: finding(
     ["warning"],
-    "The official `postgres`, `mysql`, `mariadb`, `mongo` or `redis` image has a claim, but its data would be elsewhere.",
+    "The official `postgres`, `mysql`, `mariadb`, `mongo`, `redis` or `valkey/valkey` image has a claim, but its data would be elsewhere.",
   ),
   BudgetBlocksDrain: finding(["warning"], "A PodDisruptionBudget allows no eviction even when all pods are healthy."),
   QuotaExceeded: finding(

@@ -5,6 +5,7 @@
 
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { baseNameOf } from "../../api/machinery/image-reference.js";
+import { DATABASES } from "../../containers/databases/index.js";
 import type { KilledContainer } from "../common/shutdown.js";
 import { LAUNCHER_TIMEOUT_MS, type LauncherLink, waitForLauncher } from "./link.js";
 import type { RunContainer, SaveFailure } from "./messages.js";
@@ -30,7 +31,7 @@ const podNameOf = ({ image, pod }: RunContainer, namespace?: string): string =>
   `${image?.namespace ?? namespace}/${pod}`;
 export const isWriter = (container: RunContainer): boolean => listWritableVolumes(container).length > 0;
 
-const REDIS_IMAGES = new Set(["redis", "valkey"]);
+const REDIS_IMAGES = new Set(DATABASES.filter(({ isInMemory }) => isInMemory).map(({ image }) => image.split("/")[1]));
 const maySaveKeys = (container: RunContainer): boolean =>
   isWriter(container) && container.image !== undefined && REDIS_IMAGES.has(baseNameOf(container.image.reference));
 

@@ -1,9 +1,9 @@
 /** The `run` option, which maps images to local programs. */
 
 import type { ImageReference } from "../../api/machinery/image-reference.js";
+import { databaseOfImage, databaseOfName } from "../../containers/databases/index.js";
 import type { MappingSummary } from "../../simulation/container/index.js";
 import { findImageName } from "../../simulation/modules/names.js";
-import { serverOfImage, serverOfMapping } from "./servers.js";
 
 /** A program of this machine that runs in place of an image. */
 export interface ImageMapping {
@@ -54,7 +54,7 @@ export const describeDefaultNetwork = (images: readonly string[], copy: "replica
 export function summarizeMapping(mapping: ImageMapping): MappingSummary {
   const { image, command } = mapping;
   if (command) return { image, command, network: networkOf(mapping) };
-  return { image, command: serverOfMapping(image)?.programs.slice(0, 1) ?? [], network: "pod", isServer: true };
+  return { image, command: databaseOfName(image)?.programs.slice(0, 1) ?? [], network: "pod", isServer: true };
 }
 
 export const describeMapping = ({ command, network }: MappingSummary): string =>
@@ -69,6 +69,6 @@ export function findMapping<T extends Pick<MappingSummary, "isServer">>(
   byName: (name: string) => T | undefined,
 ): T | undefined {
   const serves = (mapping: T | undefined): boolean =>
-    mapping !== undefined && (!mapping.isServer || serverOfImage(image) !== undefined);
+    mapping !== undefined && (!mapping.isServer || databaseOfImage(image) !== undefined);
   return byName(findImageName(image, (name) => serves(byName(name))) ?? "");
 }

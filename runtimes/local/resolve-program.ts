@@ -1,9 +1,9 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import type { DatabaseFacts } from "../../containers/databases/database.js";
 import { UserError } from "../../host/user-error.js";
 import { findProgram, listPrograms } from "../common/tools.js";
-import { describePackages, type MachineServer } from "./servers.js";
 
 /** Returns the command with its program resolved to a path. */
 export function resolveProgram([name = "", ...args]: readonly string[], cwd: string): readonly string[] {
@@ -26,13 +26,18 @@ function listDebianFolders(): string[] {
   return [...majors.map((major) => path.join(DEBIAN_POSTGRES, major, "bin")), "/usr/sbin", "/usr/bin"];
 }
 
-export const missingServerError = (server: MachineServer): UserError =>
+export function describePackages({ installation }: DatabaseFacts): string {
+  const { debian, conda } = installation.packages;
+  return [debian && `${debian} from Debian`, conda && `${conda} from conda-forge`].filter(Boolean).join(", or ");
+}
+
+export const missingServerError = (server: DatabaseFacts): UserError =>
   new UserError(
     `this machine has no ${server.programs[0]} of ${server.product}, on the PATH or in Debian's folders. Install ${describePackages(server)}`,
   );
 
 /** Lists the programs that have the server's name, which may belong to a fork of it. Throws if there are none. */
-export function listServerPrograms(server: MachineServer): string[] {
+export function listServerPrograms(server: DatabaseFacts): string[] {
   if (process.platform !== "linux")
     throw new UserError(`a mapping without a command needs Linux, where ${server.product} can have the pod's network`);
   const programs = listPrograms(server.programs[0], [...(process.env.PATH ?? "").split(":"), ...listDebianFolders()]);

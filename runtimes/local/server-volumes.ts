@@ -2,14 +2,15 @@
  * The folders behind the VOLUMEs of a server's image. As for real images, they are in the pod's folder, so a fork or a
  * snapshot keeps their data, and they end when the container is replaced.
  */
+
 import { mkdirSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import { databaseOfImage } from "../../containers/databases/index.js";
 import { removeTreeSync } from "../../host/files/remove-tree.js";
 import type { ContainerConfig } from "../../simulation/container/index.js";
 import type { RunMount } from "./messages.js";
-import { serverOfImage } from "./servers.js";
 
 /** Creates the folders for those VOLUMEs that no volume of the pod covers. */
 export function planServerVolumes({ image, name, runId = "", mounts }: ContainerConfig, podFolder: string): RunMount[] {
@@ -19,7 +20,7 @@ export function planServerVolumes({ image, name, runId = "", mounts }: Container
   for (const earlier of unlessThrows(() => readdirSync(runs)) ?? [])
     if (earlier !== run) unlessThrows(() => removeTreeSync(path.join(runs, earlier)));
 
-  const volumes = serverOfImage(image)?.volumes ?? [];
+  const volumes = databaseOfImage(image)?.volumes ?? [];
   return volumes
     .filter((file) => !mounts.some((mount) => isWithin(file, mount.path)))
     .map((file) => {

@@ -20,13 +20,13 @@ import { GATEWAY_ECHO } from "./catalogue/gateway-echo.js";
 import { HELLO_WORLD } from "./catalogue/hello-world.js";
 import { HTTPD } from "./catalogue/httpd.js";
 import { LANGUAGE_IMAGES } from "./catalogue/languages.js";
-import { MONGO } from "./catalogue/mongo.js";
-import { MYSQL } from "./catalogue/mysql.js";
+import { MONGO_IMAGES } from "./catalogue/mongo.js";
+import { MYSQL_IMAGES } from "./catalogue/mysql.js";
 import { NGINX } from "./catalogue/nginx.js";
 import { PAUSE } from "./catalogue/pause.js";
-import { POSTGRES } from "./catalogue/postgres.js";
+import { POSTGRES_IMAGES } from "./catalogue/postgres.js";
 import { markIncomplete, withUnsimulatedPrograms } from "./catalogue/present.js";
-import { REDIS } from "./catalogue/redis.js";
+import { REDIS_IMAGES } from "./catalogue/redis.js";
 import { STRESS } from "./catalogue/stress.js";
 import { TOOLS } from "./catalogue/tools.js";
 import { XTRABACKUP } from "./catalogue/xtrabackup.js";
@@ -42,10 +42,10 @@ const CATALOGUE: ImageCatalogue = {
   ...HTTPD,
   ...NGINX,
   // Databases
-  ...MONGO,
-  ...MYSQL,
-  ...POSTGRES,
-  ...REDIS,
+  ...MONGO_IMAGES,
+  ...MYSQL_IMAGES,
+  ...POSTGRES_IMAGES,
+  ...REDIS_IMAGES,
   // Other images
   ...AGNHOST,
   ...BARE_IMAGES,

@@ -1,4 +1,5 @@
 /** The programs that stand in for commands which mockube does not simulate. */
+import { DATABASES } from "../../containers/databases/index.js";
 import type { Process, Program } from "./program.js";
 import { notSimulatedMessage, REAL_SERVER_ADVICE, unsimulatedOrUnknown } from "./unsimulated.js";
 import { runWrappedCommand } from "./wrappers.js";
@@ -24,7 +25,7 @@ export function skipSupervised(process: Process): Promise<number> | undefined {
 }
 
 /** The tools that come with a database server, and so with its real image. */
-const DATABASE_TOOL = /(?:^|\/)(?:mariadb|mongo|mysql|pg_|psql|redis-)[^/]*$/;
+const DATABASE_TOOL = new RegExp(`(?:^|/)(?:${DATABASES.flatMap(({ toolPrefixes }) => toolPrefixes).join("|")})[^/]*$`);
 
 const createFailingStub =
   (describe: (name: string) => string): Program =>

@@ -14,7 +14,7 @@ const LAYERS = [
   ["controllers", "kubelet", "dns"],
   ["client"],
   ["server", "simulation"],
-  ["storage", "host"],
+  ["storage", "host", "containers"],
   ["api"],
 ];
 
@@ -44,10 +44,11 @@ const ONLY: Readonly<Record<string, readonly string[]>> = {
     ...KNOWLEDGE,
   ],
   dns: ["client", "host", "api"],
-  simulation: ["api/dns-wire", "api/http", ...KNOWLEDGE],
+  simulation: ["containers", "api/dns-wire", "api/http", ...KNOWLEDGE],
   "storage/etcd": ["storage", "api/grpc", "api/machinery"],
   storage: [],
   host: KNOWLEDGE,
+  containers: KNOWLEDGE,
   "api/kinds": KNOWLEDGE,
   "api/cel": ["api/regexp", "api/machinery"],
   "api/dns-wire": ["api/machinery"],

@@ -6,6 +6,6 @@ const UNBOUND = /"node:(timers|perf_hooks)"|\} = globalThis\b|globalThis\.(set|c
 
 it("uses timers and clocks in the library only through names that fake timers cannot replace", () => {
   const library =
-    /^(api|client|cluster|controllers|diagnosis|dns|host|kubelet|runtimes|server|simulation|storage|testing\/runners)\/.*\.ts$/;
+    /^(api|client|cluster|containers|controllers|diagnosis|dns|host|kubelet|runtimes|server|simulation|storage|testing\/runners)\/.*\.ts$/;
   expect(projectFiles().filter((file) => library.test(file) && UNBOUND.test(read(file)))).toEqual([]);
 });

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import type { Socket } from "node:net";
 import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
+import { databaseOfImage } from "../../../containers/databases/index.js";
 import { readHead } from "../../../host/files/read-head.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { UserError } from "../../../host/user-error.js";
@@ -26,7 +27,6 @@ import {
   type RunFile,
 } from "../messages.js";
 import { resolveProgram } from "../resolve-program.js";
-import { serverOfImage } from "../servers.js";
 import { waitForAbandonedProcesses } from "../watchdog.js";
 import { trackAddedFiles } from "./added-files.js";
 import { describeMapping } from "./describe-mapping.js";
@@ -225,7 +225,7 @@ async function findMappedServer(
   { image }: RunContainer,
   { command }: RunSettings,
 ): Promise<InstalledServer | undefined> {
-  const server = image && !command ? serverOfImage(image.reference) : undefined;
+  const server = image && !command ? databaseOfImage(image.reference) : undefined;
   return server && findServer(server, image?.reference.tag);
 }
 

@@ -1,8 +1,10 @@
 /** Turns a command of `kubectl exec`, a probe or a hook into a command line that runs it in a container's namespaces. */
+
 import { accessSync, constants, existsSync, mkdtempSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
+import { databaseOfImage } from "../../../containers/databases/index.js";
 import { readHead } from "../../../host/files/read-head.js";
 import { createFiles } from "../../common/files.js";
 import { hasBegunToExit } from "../../common/process-tree.js";
@@ -10,7 +12,6 @@ import { findTools } from "../../common/tool-search.js";
 import { findProgram, type NamespaceTools, TOOL_PATH } from "../../common/tools.js";
 import { entryExists } from "../../common/volumes.js";
 import type { CommandRequest } from "../messages.js";
-import { serverOfImage } from "../servers.js";
 import { describeExecSite } from "./describe-mapping.js";
 import type { LocalDescription, LocalStart } from "./description.js";
 import EXEC_COMMAND from "./exec-command.sh" with { type: "text" };
@@ -102,7 +103,7 @@ function inspectFiles(start: LocalStart, { namespaces, description: { workingDir
 
 /** A server that the user's own mapping starts does not have its socket where the image's clients look for it. */
 const clientDefaults = ({ container: { image }, settings }: LocalStart): NodeJS.ProcessEnv | undefined =>
-  image && settings.command && serverOfImage(image.reference)?.overTcp;
+  image && settings.command && databaseOfImage(image.reference)?.overTcp;
 
 /** If the command must be simulated, this returns the reason. */
 export async function prepareCommand(

@@ -2,32 +2,34 @@
  * Keeps a manifest's command away from the databases of this machine. It was written for a cluster, so a client in it
  * that falls back on a default socket, a variable or an option file must not find the user's own data.
  */
+
 import { existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
+import { DATABASES } from "../../../containers/databases/index.js";
 import { homeFolder } from "../../../host/local-machine.js";
 import type { MountAccess, ProcessDescription } from "../../common/description.js";
 import type { LocalStart } from "./description.js";
 import { isInVolume } from "./pod-context.js";
 
-const DATABASE_VARIABLE =
-  /^(?:PG(?!P)|PGPASS|PGPORT|PSQL|POSTGRES|(?:LIB)?MYSQL|MARIADB|REDIS|VALKEY|MONGO)|(?:^|_)(?:DATABASE|DATASOURCE|DB)_/;
-const DATABASE_URL = /^(?:jdbc:|(?:postgres(?:ql)?|mysql|mariadb|rediss?|valkeys?|mongodb)(?:\+\w+)?:\/\/)/;
+const INSTALLATIONS = DATABASES.map(({ installation }) => installation);
+const APPLICATION_VARIABLE = /(?:^|_)(?:DATABASE|DATASOURCE|DB)_/;
+/** A scheme may name a driver, as in `mysql+pymysql://`. */
+const URL_SCHEME = /^(\w+)(?:\+\w+)?:\/\//;
+
+function isDatabaseVariable(name: string, value: string): boolean {
+  if (APPLICATION_VARIABLE.test(name) || value.startsWith("jdbc:")) return true;
+  const scheme = URL_SCHEME.exec(value)?.[1] ?? "";
+  return INSTALLATIONS.some(({ variables, urlScheme }) => variables.test(name) || urlScheme.test(scheme));
+}
 
 export const withoutDatabaseVariables = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
-  Object.fromEntries(
-    Object.entries(env).filter(([name, value = ""]) => !DATABASE_VARIABLE.test(name) && !DATABASE_URL.test(value)),
+  Object.fromEntries(Object.entries(env).filter(([name, value = ""]) => !isDatabaseVariable(name, value)));
+
+const listDatabasePaths = (): string[] =>
+  INSTALLATIONS.flatMap(({ paths }) => paths).map((file) =>
+    file.startsWith("~/") ? path.join(homeFolder(), file.slice(2)) : file,
   );
-
-const inFolder = (folder: string, names: string): string[] => names.split(" ").map((name) => path.join(folder, name));
-
-/** The settings, data and sockets of the servers and their clients, where Linux distributions put them. */
-const listDatabasePaths = (): string[] => [
-  ...inFolder("/etc", "postgresql postgresql-common mysql my.cnf my.cnf.d redis valkey mongod.conf mongosh.conf"),
-  ...inFolder("/var/lib", "postgresql postgres pgsql mysql redis valkey mongodb mongo"),
-  ...inFolder("/run", "postgresql mysqld mariadb redis valkey mongodb"),
-  ...inFolder(homeFolder(), ".psqlrc .pgpass .pg_service.conf .my.cnf .mylogin.cnf .mongoshrc.js"),
-];
 
 /** Lists the paths to hide. On the host's network, the rest of /run stays, because the machine's resolver needs it. */
 export function listHiddenPaths(start: LocalStart): string[] {

@@ -1,3 +1,4 @@
+import { MONGO } from "../../../containers/databases/mongo.js";
 import { file, folder } from "../../files/layer.js";
 import type { Program } from "../../kernel/program.js";
 import { mongod, runEntrypoint } from "../../servers/mongo/mongod.js";
@@ -12,8 +13,8 @@ export const RELEASES = "8.3.18 8.2.13 8.0.40 7.0.50 6.0.26 5.0.31 4.4.29 4.2.24
 /** The image renames this file, so the server starts without one. */
 const PACKAGED_CONFIG = "storage:\n  dbPath: /var/lib/mongodb\nnet:\n  port: 27017\n  bindIp: 127.0.0.1\n";
 
-export const MONGO: ImageCatalogue = {
-  "library/mongo": (tag, hasDigest) => {
+export const MONGO_IMAGES: ImageCatalogue = {
+  [MONGO.image]: (tag, hasDigest) => {
     const version = resolveVersion(tag, RELEASES);
     const major = Number.parseInt(version, 10);
     // Version 5.0 added `mongosh`, and 6.0 removed the older `mongo` shell.
@@ -24,21 +25,25 @@ export const MONGO: ImageCatalogue = {
     const knownVersion = hasDigest && !/^\d+\.\d/.test(tag) ? undefined : version;
     const server: Program = (process) => mongod({ version, knownVersion, tag, hasDigest })(process);
     const programs = { mongod: server, ...shells };
-    const dataFolder = folder({}, { uid: 999, gid: 999 });
+    const { uid } = MONGO.user;
+    const dataFolder = folder({}, { uid, gid: uid });
     const layer = folder({
       data: folder({ configdb: dataFolder, db: dataFolder }),
       "docker-entrypoint-initdb.d": folder({}),
       var: folder({ log: folder({ mongodb: dataFolder }) }),
       etc: folder({ "mongod.conf.orig": file(PACKAGED_CONFIG) }),
     });
-    const system = debianSystem("", { users: ["mongodb:x:999:999::/data/db:/bin/sh"], groups: ["mongodb:x:999:"] });
+    const system = debianSystem("", {
+      users: [`mongodb:x:${uid}:${uid}::/data/db:/bin/sh`],
+      groups: [`mongodb:x:${uid}:`],
+    });
     return {
       hasOwnWireProtocol: true,
       entrypoint: ["docker-entrypoint.sh"],
       command: ["mongod"],
       env: { MONGO_VERSION: version, HOME: "/data/db" },
       idleServer: {
-        ports: [27017],
+        ports: [MONGO.port],
         reads: ["/data", "/tmp", "/docker-entrypoint-initdb.d"],
         writes: ["/data/configdb", "/data/db", "/tmp"],
         variables: /^MONGO_INITDB_/,

@@ -1,3 +1,5 @@
+import { MARIADB } from "../../../containers/databases/mariadb.js";
+import { MAIN_CONFIG, MYSQL } from "../../../containers/databases/mysql.js";
 import { COMMANDS } from "../../commands/index.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { file, folder } from "../../files/layer.js";
@@ -6,7 +8,7 @@ import { isPortOpen } from "../../lib/net/listener.js";
 import { mysqladmin, mysqlClient } from "../../servers/mysql/client.js";
 import { mysqlEntrypoint } from "../../servers/mysql/entrypoint.js";
 import { mysqld } from "../../servers/mysql/server.js";
-import { MAIN_CONFIG, parsePort, readServerSettings } from "../../servers/mysql/settings.js";
+import { parsePort, readServerSettings } from "../../servers/mysql/settings.js";
 import { predatesStartupRules } from "../../servers/sql/startup-rules.js";
 import { isAtLeast, resolveVersion, UNKNOWN_TAG } from "../../servers/versions.js";
 import { debianSystem } from "../base/debian.js";
@@ -73,7 +75,8 @@ function image(product: "MySQL" | "MariaDB", tag: string, isVersionUnknown: bool
       }
     : mysqlPrograms;
 
-  const writable = folder({}, { mode: 0o1777, uid: 999, gid: 999 });
+  const { uid } = MYSQL.user;
+  const writable = folder({}, { mode: 0o1777, uid, gid: uid });
   const layer = folder({
     "docker-entrypoint-initdb.d": folder({}),
     etc: folder({
@@ -83,14 +86,16 @@ function image(product: "MySQL" | "MariaDB", tag: string, isVersionUnknown: bool
     run: folder({ mysqld: writable }),
     var: folder({ lib: folder({ mysql: writable }) }),
   });
-  const system = debianSystem("", { users: ["mysql:x:999:999::/home/mysql:/bin/bash"], groups: ["mysql:x:999:"] }, [
-    "curl",
-  ]);
+  const system = debianSystem(
+    "",
+    { users: [`mysql:x:${uid}:${uid}::/home/mysql:/bin/bash`], groups: [`mysql:x:${uid}:`] },
+    ["curl"],
+  );
 
   // In Oracle Linux and in Red Hat's UBI, sh is bash. An image with a digest gets it too, as it accepts more than dash.
   const isShBash = isMariadb ? dialect.isUbi : isVersionUnknown || isOracleLinux(tag, dialect.version);
 
-  const server = isMariadb ? "mariadbd" : "mysqld";
+  const [server] = (isMariadb ? MARIADB : MYSQL).programs;
   const servers = Object.fromEntries(
     Object.entries(programs).filter(([, program]) => program === mysqlPrograms.mysqld),
   );
@@ -114,7 +119,7 @@ function image(product: "MySQL" | "MariaDB", tag: string, isVersionUnknown: bool
   };
 }
 
-export const MYSQL: ImageCatalogue = {
-  "library/mysql": (tag, hasDigest) => image("MySQL", tag, hasDigest),
-  "library/mariadb": (tag, hasDigest) => image("MariaDB", tag, hasDigest),
+export const MYSQL_IMAGES: ImageCatalogue = {
+  [MYSQL.image]: (tag, hasDigest) => image("MySQL", tag, hasDigest),
+  [MARIADB.image]: (tag, hasDigest) => image("MariaDB", tag, hasDigest),
 };

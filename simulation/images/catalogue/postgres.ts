@@ -1,7 +1,7 @@
+import { defaultDataFolderOf, POSTGRES, POSTGRES_HOME } from "../../../containers/databases/postgres.js";
 import { folder } from "../../files/layer.js";
 import { pgIsReady, psql } from "../../servers/postgres/client.js";
 import { entrypoint, postgres } from "../../servers/postgres/entrypoint.js";
-import { defaultDataFolderOf, POSTGRES_HOME } from "../../servers/postgres/pinned-data.js";
 import { pgBasebackup } from "../../servers/postgres/standby.js";
 import { resolveVersion } from "../../servers/versions.js";
 import { alpineSystem } from "../base/alpine.js";
@@ -29,7 +29,7 @@ function buildPostgresImage(tag: string, hasDigest: boolean): Image {
     createProgramLayer(clients, "bin"),
   ];
 
-  const uid = build.isAlpine ? 70 : 999;
+  const uid = build.isAlpine ? 70 : POSTGRES.user.uid;
   const account = { users: [`postgres:x:${uid}:${uid}::${POSTGRES_HOME}:/bin/bash`], groups: [`postgres:x:${uid}:`] };
   const postgresOwnership = { mode: 0o777, uid, gid: uid };
   const layer = folder({
@@ -52,7 +52,7 @@ function buildPostgresImage(tag: string, hasDigest: boolean): Image {
     omittedEnv:
       `DOCKER_PG_LLVM_DEPS GOSU_VERSION LANG OSSP_UUID_SHA256 OSSP_UUID_VERSION PG_SHA256 DATABASE_ALREADY_EXISTS \
 OLD_DATABASES PGPASSWORD POSTGRES_HOST_AUTH_METHOD POSTGRES_INITDB_ARGS POSTGRES_PASSWORD`.split(" "),
-    stopSignal: "INT",
+    stopSignal: POSTGRES.stopSignal,
     layer: mergeLayers(
       system,
       createProgramLayer({ ...programs, "docker-entrypoint.sh": entrypoint(build) }),
@@ -62,4 +62,4 @@ OLD_DATABASES PGPASSWORD POSTGRES_HOST_AUTH_METHOD POSTGRES_INITDB_ARGS POSTGRES
   };
 }
 
-export const POSTGRES: ImageCatalogue = { "library/postgres": buildPostgresImage };
+export const POSTGRES_IMAGES: ImageCatalogue = { [POSTGRES.image]: buildPostgresImage };

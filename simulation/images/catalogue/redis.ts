@@ -1,3 +1,4 @@
+import { REDIS } from "../../../containers/databases/redis.js";
 import { folder, link, nested } from "../../files/layer.js";
 import type { Program } from "../../kernel/program.js";
 import { assignDataOwner } from "../../servers/database/data-owner.js";
@@ -30,14 +31,15 @@ function redisImage(tag: string, hasDigest = false): Image {
     "redis-cli": redisCli(version),
     "redis-server": redisServer(version, isVersionKnown, hasDigest),
   };
-  const layer = folder({ data: folder({}, { uid: 999, gid: 999 }) });
-  const user = { users: ["redis:x:999:999::/data:/bin/sh"], groups: ["redis:x:999:"] };
+  const { uid } = REDIS.user;
+  const layer = folder({ data: folder({}, { uid, gid: uid }) });
+  const user = { users: [`redis:x:${uid}:${uid}::/data:/bin/sh`], groups: [`redis:x:${uid}:`] };
   return {
     entrypoint: ["docker-entrypoint.sh"],
     command: ["redis-server"],
     env: { REDIS_VERSION: version },
-    workingDir: "/data",
-    idleServer: { ports: [6379], reads: ["/data"], writes: ["/data"] },
+    workingDir: REDIS.workingDir,
+    idleServer: { ports: [REDIS.port], reads: ["/data"], writes: ["/data"] },
     layer: mergeLayers(
       tag.includes("alpine") ? alpineSystem("", user) : debianSystem(tag, user),
       createProgramLayer(programs),
@@ -90,8 +92,8 @@ const bitnamiImage = (tag: string, hasDigest: boolean): Image => {
   };
 };
 
-export const REDIS: ImageCatalogue = {
-  "library/redis": (tag, hasDigest) => ({
+export const REDIS_IMAGES: ImageCatalogue = {
+  [REDIS.image]: (tag, hasDigest) => ({
     ...redisImage(tag, hasDigest),
     // Source: the Dockerfiles in github.com/docker-library/redis.
     omittedEnv: ["GOSU_VERSION", "REDIS_DOWNLOAD_SHA", "REDIS_DOWNLOAD_SHA1", "REDIS_DOWNLOAD_URL"],

@@ -1,5 +1,6 @@
 /** Percona XtraBackup, with which a new replica of MySQL copies the data of a running server. */
 
+import { SEED_FILE } from "../../../containers/databases/database.js";
 import { ncat } from "../../commands/network/ncat.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { CommandError, readOptions } from "../../lib/command-line/options.js";
@@ -7,7 +8,7 @@ import { readLine, takeBytes } from "../../lib/io/streams.js";
 import { makeFolders, writeAndReturn } from "../../lib/io/write.js";
 import { CONNECTION_OPTIONS, connectMysql, mysqlClient } from "../../servers/mysql/client.js";
 import { readClientOptions, readServerSettings } from "../../servers/mysql/settings.js";
-import { DATA_FILE, SEED_FILE } from "../../servers/sql/store.js";
+import { DATA_FILE } from "../../servers/sql/store.js";
 import { debianSystem } from "../base/debian.js";
 import { createProgramLayer, mergeLayers } from "../base/system.js";
 import type { Image, ImageCatalogue } from "../image.js";

@@ -1,10 +1,10 @@
 /** Keeps a simulated database off a real one's data, beside which it would serve an empty database. */
 
+import { DATABASES } from "../../../containers/databases/index.js";
 import type { Process } from "../../kernel/program.js";
 import { REAL_DATA_ADVICE } from "../../kernel/unsimulated.js";
 
-/** Files that only the real PostgreSQL, MySQL, MariaDB and MongoDB write. */
-const REAL_FILES = ["global/pg_control", "mysql.ibd", "ib_logfile0", "aria_log_control", "WiredTiger.turtle"];
+const REAL_FILES = DATABASES.flatMap(({ realFiles }) => realFiles);
 
 /** Prints why the server must exit, and returns true, if the folder has a real server's data. */
 export async function refusesRealData({ files, stderr, trace }: Process, folder: string): Promise<boolean> {

@@ -1,5 +1,6 @@
 /** Simulates mysqld: initializes its data directory and accounts, sets its variables, and serves clients. */
 
+import { SEED_FILE } from "../../../containers/databases/database.js";
 import { markRefusedDriver } from "../../kernel/network/drivers.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { reportServer } from "../../kernel/server-report.js";
@@ -16,7 +17,7 @@ import { readEnvSetting, reportInitScripts } from "../sql/entrypoint.js";
 import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
 import { type PasswordSource, watchPasswords } from "../sql/stale-passwords.js";
 import { passesStartupRules, predatesStartupRules, type SqlStartup } from "../sql/startup-rules.js";
-import { listLostFiles, readSeed, SEED_FILE, type SqlSeed, writeSeed } from "../sql/store.js";
+import { listLostFiles, readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import type { SqlDialect } from "../sql/tokens.js";
 import { isAtLeast } from "../versions.js";
 import { authenticate, UNSIMULATED_SETTINGS } from "./access.js";

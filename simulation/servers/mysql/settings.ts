@@ -1,5 +1,6 @@
 /** The option files of MySQL's programs. */
 
+import { MAIN_CONFIG } from "../../../containers/databases/mysql.js";
 import { runUnobserved } from "../../files/observer.js";
 import type { Process } from "../../kernel/program.js";
 import type { ServerReport } from "../../kernel/supervision/servers.js";
@@ -17,8 +18,6 @@ export const MYSQL_SOCKET = "/var/run/mysqld/mysqld.sock";
 
 /** The default of MySQL's RPM packages, which applies without the image's /etc/my.cnf. */
 export const PACKAGE_SOCKET = "/var/lib/mysql/mysql.sock";
-
-export const MAIN_CONFIG = "[mysqld]\n!includedir /etc/mysql/conf.d/\n";
 
 /** Whether /etc/my.cnf exists, and is not the image's. */
 export function hasCustomMainConfig(process: Process): boolean {

@@ -1,4 +1,4 @@
-import { FILE_VARIABLES } from "../database/image-variables.js";
+import { MYSQL } from "../../../containers/databases/mysql.js";
 import { NO_SPACE, needsOneSource, needsRoom, type SqlStartup, type StartupRule } from "../sql/startup-rules.js";
 import { isKnownToBeAtLeast, type SqlDialect, seriesOf } from "../sql/tokens.js";
 import { describeUnknownOption, findOptionError } from "./option-rules.js";
@@ -33,7 +33,7 @@ const describeInnodbFailure = (name: string): string =>
   `[ERROR] [InnoDB] Error number 28 means '${NO_SPACE}'\n[ERROR] [InnoDB] Could not set the file size of './${name}'. Probably out of disk space`;
 
 export const MYSQL_STARTUP_RULES: readonly StartupRule[] = [
-  needsOneSource(FILE_VARIABLES.mysql, "[ERROR] [Entrypoint]: Both"),
+  needsOneSource(MYSQL.fileVariables, "[ERROR] [Entrypoint]: Both"),
   { product: "MySQL", stages: ["setup", "server"], check: checkRemovedOptions },
   { stages: ["setup", "server"], isSettingRule: true, check: findOptionError },
   {

@@ -1,5 +1,6 @@
 /** The entry point of the postgres image, which initializes a new database, and the `postgres` command. */
 
+import { NO_PASSWORD_ERROR, oldDataLayoutError, POSTGRES_HOME } from "../../../containers/databases/postgres.js";
 import { tryCall } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { listFiles, makeFolders, writeAndReturn } from "../../lib/io/write.js";
@@ -19,15 +20,13 @@ import { isAtLeast } from "../versions.js";
 import {
   dataDirNotEmptyError,
   initdbOutput,
-  NO_PASSWORD_ERROR,
-  oldDataLayoutError,
   type PostgresBuild,
   SKIPPING_INITIALIZATION,
   shutdownLog,
   startupLog,
   TRUST_WARNING,
 } from "./messages.js";
-import { migratePinnedData, POSTGRES_HOME } from "./pinned-data.js";
+import { migratePinnedData } from "./pinned-data.js";
 import {
   dataFolderOf,
   describeAssumedVersion,

@@ -30,16 +30,6 @@ export const fullVersion = (build: PostgresBuild): string =>
     ? `PostgreSQL ${build.version} on x86_64-pc-linux-musl, compiled by gcc (Alpine 15.2.0) 15.2.0, 64-bit`
     : `PostgreSQL ${build.version} (Debian ${build.version}-1.pgdg13+1) on x86_64-pc-linux-gnu, compiled by gcc (Debian 14.2.0-19) 14.2.0, 64-bit`;
 
-export const NO_PASSWORD_ERROR = `Error: Database is uninitialized and superuser password is not specified.
-       You must specify POSTGRES_PASSWORD to a non-empty value for the
-       superuser. For example, "-e POSTGRES_PASSWORD=password" on "docker run".
-
-       You may also use "POSTGRES_HOST_AUTH_METHOD=trust" to allow all
-       connections without a password. This is *not* recommended.
-
-       See PostgreSQL documentation about "trust":
-       https://www.postgresql.org/docs/current/auth-trust.html
-`;
 export const SKIPPING_INITIALIZATION =
   "\nPostgreSQL Database directory appears to contain a database; Skipping initialization\n\n";
 
@@ -85,20 +75,6 @@ Create a subdirectory under the mount point.`
     : `initdb: hint: If you want to create a new database system, either remove or empty the directory "${dataDir}" or run initdb with an argument other than "${dataDir}".`;
   return `initdb: error: directory "${dataDir}" exists but is not empty\n${advice}\n`;
 }
-
-export const oldDataLayoutError = (
-  oldDataDirs: readonly string[],
-): string => `Error: in 18+, these Docker images are configured to store database data in a
-       format which is compatible with "pg_ctlcluster" (specifically, using
-       major-version-specific directory names).
-
-       Counter to that, there appears to be PostgreSQL data in:
-         ${oldDataDirs.join("\n         ")}
-
-       The suggested container configuration for 18+ is to place a single mount
-       at /var/lib/postgresql which will then place PostgreSQL data in a
-       subdirectory.
-`;
 
 export const TRUST_WARNING = `initdb: warning: enabling "trust" authentication for local connections
 initdb: hint: You can change this by editing pg_hba.conf or using the option -A, or --auth-local and --auth-host, the next time you run initdb.

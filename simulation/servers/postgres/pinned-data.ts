@@ -4,19 +4,14 @@
  */
 
 import { posix } from "node:path";
+import { defaultDataFolderOf } from "../../../containers/databases/postgres.js";
 import type { Process } from "../../kernel/program.js";
 import { readText } from "../../lib/io/streams.js";
 import { makeFolders, replaceFile } from "../../lib/io/write.js";
 import { readSeed } from "../sql/store.js";
 import { dataFormatVersionOf, type PostgresBuild } from "./messages.js";
 
-export const POSTGRES_HOME = "/var/lib/postgresql";
 const ASSUMED_VERSION = "18";
-
-export const defaultDataFolderOf = (version: string): string => {
-  const major = Number.parseInt(version, 10);
-  return major < 18 ? `${POSTGRES_HOME}/data` : `${POSTGRES_HOME}/${major}/docker`;
-};
 
 function hasAssumedVersion(process: Process, folder: string): boolean {
   const path = `${folder}/PG_VERSION`;

@@ -1,6 +1,7 @@
 /** The PostgreSQL server: its data directory, logins, and psql's backslash commands. ../README.md compares PGlite. */
 
 import { posix } from "node:path";
+import { SEED_FILE } from "../../../containers/databases/database.js";
 import { markRefusedDriver } from "../../kernel/network/drivers.js";
 import type { Process } from "../../kernel/program.js";
 import { isConfigurationKnown, reportServer } from "../../kernel/server-report.js";
@@ -29,7 +30,7 @@ import { fail } from "../sql/errors.js";
 import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
 import { watchPasswords } from "../sql/stale-passwords.js";
 import { formatToleratedError, passesStartupRules, predatesStartupRules } from "../sql/startup-rules.js";
-import { listLostFiles, readSeed, SEED_FILE, type SqlSeed, writeSeed } from "../sql/store.js";
+import { listLostFiles, readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { readTableName, type SqlTable, tableKey } from "../sql/tables.js";
 import type { SqlDialect } from "../sql/tokens.js";
 import { formatType } from "../sql/types.js";

@@ -1,8 +1,9 @@
 /** Mistakes that stop the real image. Sources: docker-entrypoint.sh of docker-library/postgres, and the server's messages. */
+
 import { resultOrError } from "../../../api/machinery/unless-throws.js";
+import { POSTGRES } from "../../../containers/databases/postgres.js";
 import { SystemError, tryCall } from "../../errors.js";
 import { readUsers } from "../../files/users.js";
-import { FILE_VARIABLES } from "../database/image-variables.js";
 import { NO_SPACE, needsOneSource, needsRoom, type SqlStartup, type StartupRule } from "../sql/startup-rules.js";
 import { readSeed } from "../sql/store.js";
 import { isAtLeast } from "../versions.js";
@@ -58,7 +59,7 @@ function checkTemporaryAccount({ process: { files, env } }: SqlStartup): string 
 }
 
 export const POSTGRES_STARTUP_RULES: readonly StartupRule[] = [
-  needsOneSource(FILE_VARIABLES.postgres, "error: both"),
+  needsOneSource(POSTGRES.fileVariables, "error: both"),
   {
     stages: ["server"],
     check: ({ process: { files } }) =>

@@ -3,6 +3,7 @@
  * definitions. All of these are in one SQLite file, so they change atomically. That file is created for the first
  * statement. Until then, the catalog is read from a JSON file, the seed.
  */
+import { SEED_FILE } from "../../../containers/databases/database.js";
 import { runUnobserved } from "../../files/observer.js";
 import type { Process } from "../../kernel/program.js";
 import { replaceFile } from "../../lib/io/write.js";
@@ -15,7 +16,6 @@ import type { SqlTableName } from "./tables.js";
 import { quoteText, type SqlProduct } from "./tokens.js";
 import type { SqlScalar } from "./types.js";
 
-export const SEED_FILE = "mockube.json";
 export const DATA_FILE = "mockube.sqlite";
 /** The position of the first transaction in a binary log. */
 export const BINLOG_START_POSITION = 157;

@@ -1,10 +1,11 @@
 /** The official database images with their usual drivers, for the tests of mappings without a command. */
+
 import { type Collection, MongoClient } from "mongodb";
 import mysql from "mysql2/promise";
 import pg from "pg";
 import { createClient } from "redis";
+import { databaseOfName } from "../../../containers/databases/index.js";
 import { findServer } from "../../../runtimes/local/launcher/servers/find.js";
-import { serverOfMapping } from "../../../runtimes/local/servers.js";
 import { hasNamespaces } from "../../support/tools.js";
 
 /** It needs quoting in a shell, in SQL and in a URL. */
@@ -114,7 +115,7 @@ export const SERVERS: Record<string, Server> = {
 export const RELEASES: Record<string, string | undefined> = Object.fromEntries(
   await Promise.all(
     Object.keys(SERVERS).map(async (image) => {
-      const server = hasNamespaces() ? await findServer(serverOfMapping(image)!).catch(() => undefined) : undefined;
+      const server = hasNamespaces() ? await findServer(databaseOfName(image)!).catch(() => undefined) : undefined;
       return [image, server?.release];
     }),
   ),

@@ -1,63 +1,46 @@
 /** Describes the process of a mapping without a command: this machine's server, in the surroundings of its official image. */
+
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import path from "node:path";
+import { isWithin } from "../../../../api/machinery/paths.js";
 import { unlessThrows } from "../../../../api/machinery/unless-throws.js";
 import { withoutGuardVariables } from "../../../../client/kubeconfig/guards.js";
+import type { ImageRelease } from "../../../../containers/databases/database.js";
 import { UserError } from "../../../../host/user-error.js";
-import { MAIN_CONFIG } from "../../../../simulation/servers/mysql/settings.js";
-import { defaultDataFolderOf } from "../../../../simulation/servers/postgres/pinned-data.js";
 import type { GeneratedFile } from "../../../common/description.js";
 import { refuseCrlfScript } from "../../../common/files.js";
 import { findProgram, TOOL_PATH } from "../../../common/tools.js";
 import type { RunImage } from "../../messages.js";
-import { matchesTag } from "../../servers.js";
 import type { LocalDescription, LocalStart } from "../description.js";
 import { hidePaths, listHiddenPaths, replacementOf } from "../machine-databases.js";
 import { viewForManifestCommand } from "../machine-view.js";
 import { describePodContext, isInVolume, ownFile, ownFileOnHost } from "../pod-context.js";
 import { describePrivateFiles } from "../private-files.js";
-import type { InstalledServer } from "./find.js";
+import { type InstalledServer, matchesTag } from "./find.js";
 import { buildServerScript } from "./scripts.js";
 
 const ENTRY_POINT = "docker-entrypoint.sh";
 const INIT_SCRIPTS = "/docker-entrypoint-initdb.d";
-/** The images switch from root to this user. */
-const SERVER_UID = 999;
 const ROOT = { uid: 0, gid: 0 };
 /** A container has only one user ID on the machine, so the script stands in for the programs that need several. */
 const USER_PROGRAMS = ["gosu", "su-exec", "su", "chown", "chgrp"];
-
-const USER_NAMES = { postgres: "postgres", redis: "redis", mysql: "mysql", mongo: "mongodb" };
-
-const mysqlConfig = (program: string): string => `[client]
-socket=/run/mysqld/mysqld.sock
-[mysqld]
-basedir=${path.dirname(path.dirname(program))}
-datadir=/var/lib/mysql
-socket=/run/mysqld/mysqld.sock
-pid-file=/run/mysqld/mysqld.pid
-skip-name-resolve
-${MAIN_CONFIG}`;
 
 /** The image has en_US.utf8, which this machine may lack. Debian keeps all generated locales in one archive. */
 const hasEnglishLocale = (): boolean =>
   (unlessThrows(() => readdirSync("/usr/lib/locale")) ?? []).includes("en_US.utf8");
 
 /** The folders and files of the image, in addition to its VOLUMEs. The paths in `files` are below those in `paths`. */
-function listImageFiles({ family, program }: InstalledServer, reached: string) {
-  const files: GeneratedFile[] = [];
-  const paths = [INIT_SCRIPTS];
-  if (family === "postgres") files.push({ path: "/run/postgresql" });
-  if (family === "mysql") {
-    const ownConfig = path.join(program, "../../etc/my.cnf");
-    paths.push("/etc/mysql", ...(existsSync(ownConfig) ? [ownConfig] : []));
-    files.push(
-      { path: "/run/mysqld" },
-      { path: "/etc/mysql/conf.d" },
-      { path: "/etc/mysql/my.cnf", text: mysqlConfig(reached) },
-    );
-  }
-  return { files, paths };
+function listImageFiles(server: InstalledServer, release: ImageRelease) {
+  const files = server.filesOf?.(release) ?? [];
+  const filePaths = files.map((file) => file.path);
+  // The server's /run is empty anyway.
+  const isCovered = (file: string): boolean =>
+    isWithin(file, "/run") || filePaths.some((other) => other !== file && isWithin(file, other));
+  const ownConfigs = (server.installation.ownConfigs ?? []).map((file) => path.join(server.program, "..", file));
+  return {
+    files,
+    paths: [INIT_SCRIPTS, ...filePaths.filter((file) => !isCovered(file)), ...ownConfigs.filter(existsSync)],
+  };
 }
 
 /** As in a container, `command` replaces the entry point, and `args` replace only its arguments. */
@@ -79,7 +62,7 @@ function chooseCommand(start: LocalStart, server: InstalledServer, ownPrograms: 
 
 export function describeServer(start: LocalStart, image: RunImage, server: InstalledServer): LocalDescription {
   const { container, folder, volumes } = start;
-  const { family, product, release } = server;
+  const { product, release } = server;
   const { tag = "" } = image.reference;
   const bash = findProgram("bash", TOOL_PATH);
   if (!bash) throw new UserError(`the entry point for this machine's ${product} needs bash`);
@@ -93,7 +76,8 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
   const hiddenPaths = [...listHiddenPaths(start), ...server.volumes];
   const view = viewForManifestCommand(start, imageFolders, server.program, { hiddenPaths, env: machineEnv });
   const program = view.paths.reach(server.program);
-  const imageFiles = listImageFiles(server, program);
+  const imageRelease = { tag, release, program };
+  const imageFiles = listImageFiles(server, imageRelease);
   const ownPaths = new Set([...hiddenPaths, ...imageFiles.paths, ...(existsSync(workingDir) ? [] : [workingDir])]);
   const hidden = hidePaths(
     start,
@@ -107,7 +91,6 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
   const script = buildServerScript(server, realpathSync(bash), {
     program,
     unshare: view.paths.reach(findProgram("unshare", TOOL_PATH) ?? "unshare"),
-    uid: SERVER_UID,
     node: view.paths.reach(process.execPath),
     folder: ownFile(start, "server"),
     mountPaths: volumes.map((volume) => volume.path),
@@ -130,12 +113,12 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     HOME: ownFile(start, "home"),
     LANG: hasEnglishLocale() ? "en_US.utf8" : "C.UTF-8",
     TZ: "UTC",
-    ...(family === "postgres" && { PG_MAJOR: release.split(".")[0], PGDATA: defaultDataFolderOf(tag) }),
+    ...server.envOf?.(imageRelease),
     ...image.dataFolders,
   });
   const account = {
-    ...(image.user?.uid ? image.user : { uid: SERVER_UID, gid: SERVER_UID }),
-    name: USER_NAMES[family],
+    ...(image.user?.uid ? image.user : { uid: server.user.uid, gid: server.user.uid }),
+    name: server.user.name,
   };
   const parts = [
     view,
@@ -157,11 +140,10 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     isolatesProcesses: true,
     isManifestCommand: true,
     staysInCluster: true,
-    // With the default, SIGTERM, PostgreSQL would wait for its clients.
-    stopSignal: family === "postgres" && !image.isKnown ? "SIGINT" : undefined,
+    stopSignal: server.stopSignal && !image.isKnown ? `SIG${server.stopSignal}` : undefined,
     statusFile: ownFile(start, "server/status"),
     unfinishedSetupFile: ownFileOnHost(folder, "server/unfinished-setup"),
-    redisSettingsFile: family === "redis" ? ownFileOnHost(folder, "server/save-with") : undefined,
+    redisSettingsFile: server.isInMemory ? ownFileOnHost(folder, "server/save-with") : undefined,
     notice: note && !image.isResumed ? `image ${path.posix.basename(server.image)}: ${note}` : undefined,
   };
 }

@@ -1,25 +1,34 @@
 /** Finds the release of a database server that is installed on this machine. */
+
 import { realpathSync, statSync } from "node:fs";
 import path from "node:path";
+import type { DatabaseFacts } from "../../../../containers/databases/database.js";
 import { UserError } from "../../../../host/user-error.js";
 import { runCommand } from "../../../common/commands.js";
 import { findProgram } from "../../../common/tools.js";
 import { listServerPrograms, missingServerError } from "../../resolve-program.js";
-import { type MachineServer, matchesTag, seriesOf } from "../../servers.js";
 
-export interface InstalledServer extends MachineServer {
+export interface InstalledServer extends DatabaseFacts {
   /** Its folder has the server's tools. */
   readonly program: string;
   readonly release: string;
+  /** The database's part of the entry point. */
+  readonly entryPoint: string;
+}
+
+/** Whether a release is one that the tag may stand for. A tag such as `latest` names no version. */
+export function matchesTag(version: string, tag = ""): boolean {
+  const [wanted] = /^\d+(?:\.\d+)*/.exec(tag) ?? [];
+  return wanted === undefined || `${version}.`.startsWith(`${wanted}.`);
 }
 
 /** Every start of a container asks, and MongoDB needs a tenth of a second to answer. An upgrade changes the key. */
 const versionOutputs = new Map<string, Promise<string>>();
 
-function readVersionOutput({ family }: MachineServer, program: string): Promise<string> {
+function readVersionOutput({ installation }: DatabaseFacts, program: string): Promise<string> {
   const { ino, mtimeMs } = statSync(program);
   const key = `${program} ${ino} ${mtimeMs}`;
-  const argv = [program, ...(family === "mysql" ? ["--no-defaults"] : []), "--version"];
+  const argv = [program, ...(installation.versionArgs ?? ["--version"])];
   const env = { LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH };
   return versionOutputs
     .getOrInsertComputed(key, () => runCommand(argv, { env }))
@@ -36,14 +45,14 @@ function followLink(program: string): string {
 }
 
 /** Prefers the series that the tag names, and otherwise follows the order of the PATH. */
-export async function findServer(server: MachineServer, tag = ""): Promise<InstalledServer> {
+export async function findServer(server: DatabaseFacts, tag = ""): Promise<InstalledServer> {
   const programs = listServerPrograms(server).map(followLink);
   const outputs = await Promise.allSettled(programs.map((program) => readVersionOutput(server, program)));
   const installed = outputs.flatMap((output, i) => {
-    const release = output.status === "fulfilled" && server.version.exec(output.value)?.[1];
+    const release = output.status === "fulfilled" && server.installation.version.exec(output.value)?.[1];
     return release ? { ...server, program: programs[i], release } : [];
   });
-  const chosen = installed.find(({ release }) => matchesTag(release, seriesOf(server, tag))) ?? installed.at(0);
-  if (chosen) return chosen;
+  const chosen = installed.find(({ release }) => matchesTag(release, server.seriesOf(tag))) ?? installed.at(0);
+  if (chosen) return { ...chosen, entryPoint: (await server.loadEntryPoint()).default };
   throw outputs.find((output) => output.status === "rejected")?.reason ?? missingServerError(server);
 }

@@ -1,0 +1,18 @@
+/** Sources: the page of valkey/valkey on Docker Hub, and its Dockerfiles in github.com/valkey-io/valkey-container. */
+import type { DatabaseFacts } from "./database.js";
+import { REDIS } from "./redis.js";
+
+export const VALKEY = {
+  ...REDIS,
+  product: "Valkey",
+  image: "valkey/valkey",
+  programs: ["valkey-server", "redis-server"],
+  toolPrefixes: ["valkey-"],
+  installation: {
+    packages: { debian: "valkey-server", conda: "valkey-server" },
+    version: /^(?:Valkey s|S)erver v=([\d.]+)/,
+    paths: ["/etc/valkey", "/var/lib/valkey", "/run/valkey"],
+    variables: /^VALKEY/,
+    urlScheme: /^valkeys?$/,
+  },
+} satisfies DatabaseFacts;
