@@ -1,37 +1,4 @@
-/** The messages of strerror. */
-const MESSAGES = {
-  EPERM: "Operation not permitted",
-  ENODEV: "No such device",
-  ENOENT: "No such file or directory",
-  ESRCH: "No such process",
-  EIO: "Input/output error",
-  ENOEXEC: "Exec format error",
-  EBADF: "Bad file descriptor",
-  EAGAIN: "Resource temporarily unavailable",
-  EACCES: "Permission denied",
-  EBUSY: "Resource busy",
-  EEXIST: "File exists",
-  EXDEV: "Cross-device link",
-  ENOTDIR: "Not a directory",
-  EISDIR: "Is a directory",
-  EINVAL: "Invalid argument",
-  EMFILE: "No file descriptors available",
-  EFBIG: "File too large",
-  ENOSPC: "No space left on device",
-  EROFS: "Read-only file system",
-  EPIPE: "Broken pipe",
-  ENAMETOOLONG: "File name too long",
-  ENOTEMPTY: "Directory not empty",
-  ELOOP: "Too many levels of symbolic links",
-  EADDRINUSE: "Address in use",
-  EHOSTUNREACH: "Host is unreachable",
-  ECONNREFUSED: "Connection refused",
-  ECONNRESET: "Connection reset by peer",
-  ETIMEDOUT: "Connection timed out",
-} as const;
-
-export type Errno = keyof typeof MESSAGES;
-export const isErrno = (code: unknown): code is Errno => typeof code === "string" && Object.hasOwn(MESSAGES, code);
+import { ERRNO_MESSAGES, type Errno } from "../containers/contract/index.js";
 
 /**
  * The error of a failed system call. Its message is only the errno text; commands add their name and the path. It has
@@ -48,7 +15,7 @@ export class SystemError extends Error {
   ) {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;
-    super(reason === undefined ? MESSAGES[code] : `${MESSAGES[code]} (${reason})`);
+    super(reason === undefined ? ERRNO_MESSAGES[code] : `${ERRNO_MESSAGES[code]} (${reason})`);
     Error.stackTraceLimit = stackTraceLimit;
   }
 }

@@ -3,12 +3,11 @@ import type { Node, Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { canonicalImage, parseReference, toReference } from "../../api/machinery/image-reference.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { type ClusterApi, connect, requireSuccess } from "../../client/remote/cluster-api.js";
+import type { ImageInventory, MappingSummary } from "../../containers/contract/index.js";
 import { UserError } from "../../host/user-error.js";
 import { imageID, imageSize } from "../../kubelet/pod/identity.js";
 import { matchesImage } from "../../runtimes/common/image-names.js";
 import { describeMapping, findMapping } from "../../runtimes/local/mapping.js";
-import type { ImageInventory } from "../../simulation/container/config.js";
-import type { MappingSummary } from "../../simulation/container/index.js";
 import { print, printJson, printStderr, warn } from "../output/print.js";
 import { addTargetCommands, type ListFlags, resolveKubeconfig, type TargetFlags } from "../selection/target.js";
 

@@ -1,6 +1,6 @@
 import type { HeldPort } from "../../cluster/network/held-ports.js";
 import type { StartSettings } from "../../cluster/state/up-options.js";
-import type { MappingSummary } from "../../simulation/container/index.js";
+import type { MappingSummary } from "../../containers/contract/index.js";
 
 /** The output of `mockube up --json` and `mockube status --json`. Paths are absolute. */
 export interface ClusterStatus {

@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { toReference } from "../../api/machinery/image-reference.js";
 import { inEnglish } from "../../client/explanations/phrase.js";
+import type { ImageHold } from "../../containers/contract/index.js";
 import { databaseOfName } from "../../containers/databases/index.js";
 import { explainHold } from "../../kubelet/pod/hold.js";
 import { findOuterIds } from "../../runtimes/common/user-ids.js";
@@ -15,7 +16,6 @@ import {
   summarizeMapping,
 } from "../../runtimes/local/mapping.js";
 import { listServerPrograms, resolveProgram } from "../../runtimes/local/resolve-program.js";
-import type { ImageHold } from "../../simulation/container/index.js";
 import { findImageName } from "../../simulation/modules/names.js";
 import type { Programs } from "../../simulation/modules/types.js";
 import { notify } from "../options/notify.js";

@@ -2,10 +2,10 @@
 
 import path from "node:path";
 import type { Informers } from "../../client/index.js";
+import type { ImageInventory } from "../../containers/contract/index.js";
 import type { ProxyRecord } from "../../diagnosis/records/proxy-record.js";
 import { isPlaceholderSkip } from "../../kubelet/logs/skipped.js";
 import { createUsageProvider, type UsageProvider, withDeclaredUsage } from "../../kubelet/metrics/usage.js";
-import type { ImageInventory } from "../../simulation/container/config.js";
 import { DiskBudget } from "../../simulation/files/disk-budget.js";
 import { REAL_OWNERS, SIMULATED_OWNERS } from "../../simulation/files/volume-owners.js";
 import { createAssumptionHandler, isInHelmTest } from "../evidence/assumed-successes.js";

@@ -1,6 +1,7 @@
 /** Names what a fork or a snapshot cannot keep of simulated containers and of faults, and says what to do. */
+
+import type { RerunReason } from "../../containers/contract/index.js";
 import type { PodLoss } from "../../kubelet/containers/container-access.js";
-import type { RerunReason } from "../../simulation/container/index.js";
 import { CARRIED_FILE_LIMITS } from "../../simulation/files/quota.js";
 import type { FaultOptions } from "../faults/index.js";
 import type { MachineFault } from "../faults/machines/options.js";

@@ -1,5 +1,5 @@
 /** Decides what becomes of a container that is about to succeed on an assumption. Pure. */
-import type { Assumption } from "../../simulation/container/index.js";
+import type { Assumption } from "../../containers/contract/index.js";
 
 /** Which of these containers fail: none, those whose success would certainly mislead, or all that would be reported. */
 export type FailingAssumptions = "none" | "misleading" | "all";

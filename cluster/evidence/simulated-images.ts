@@ -7,13 +7,13 @@ import { CHANGES_ONLY, type Informers } from "../../client/client.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isControllerImage } from "../../client/helpers/ingress-nginx.js";
+import type { ImageInventory } from "../../containers/contract/index.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import { subjectOf, templateOf, WORKLOADS } from "../../diagnosis/objects/workloads.js";
 import { classifyContainer } from "../../kubelet/containers/drivers/classify.js";
 import { findMissingPart } from "../../kubelet/images/index.js";
 import { isPlaceholderSkip } from "../../kubelet/logs/skipped.js";
 import { resolveImage } from "../../kubelet/pod/identity.js";
-import type { ImageInventory } from "../../simulation/container/config.js";
 import type { ResolvedOptions } from "../options/defaults.js";
 import type { SimulatedPods } from "../pods/simulated-pods.js";
 

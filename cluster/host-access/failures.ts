@@ -5,7 +5,7 @@ import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { translatorFor } from "../../client/explanations/usage.js";
 import { explainHostConnection, explainHostLookup } from "../../diagnosis/causes/host-connections.js";
 import type { CheckContext } from "../../diagnosis/context.js";
-import { ConnectError } from "../../simulation/kernel/attempts.js";
+import { ConnectError } from "../../simulation/kernel/network/connect-error.js";
 import { networkError } from "./resolve.js";
 
 const withCause = (code: string, summary: string, lines: readonly string[]): Error =>

@@ -9,12 +9,12 @@ import type { Pod, Service, ServicePort } from "../../api/kinds/schema/api/core.
 import { compareValues } from "../../api/machinery/compare.js";
 import { keyOf, NODES, type Node, SERVICES } from "../../client/api.js";
 import type { Informer, Informers } from "../../client/client.js";
+import type { Datagrams } from "../../containers/contract/index.js";
 import { explainListenCode, LOOPBACK } from "../../host/ports/host-ports.js";
 import { internalAddress } from "../../kubelet/network/address-owners.js";
 import { pipeBothWays } from "../../runtimes/common/pipe.js";
 import type { StreamingRuntime } from "../../server/transport/streaming-runtime.js";
-import type { Datagrams } from "../../simulation/container/index.js";
-import { ConnectError } from "../../simulation/kernel/attempts.js";
+import { ConnectError } from "../../simulation/kernel/network/connect-error.js";
 import type { PortClaims } from "../state/port-claims.js";
 import type { HeldPort, HeldPorts } from "./held-ports.js";
 import { type ListeningPort, listenTcp } from "./tcp-listener.js";

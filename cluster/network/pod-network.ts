@@ -6,13 +6,13 @@ import { PODS } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/explanations/journal.js";
 import { isAddon } from "../../client/helpers/addons.js";
+import type { PathFaults } from "../../containers/contract/index.js";
 import { ServiceProxy } from "../../kubelet/kube-proxy/index.js";
 import { createProxyPorts, isProxyPort } from "../../kubelet/kube-proxy/server.js";
 import { type AddressIndex, createAddressIndex } from "../../kubelet/network/address-owners.js";
 import { createPolicies, type Policies } from "../../kubelet/network/policies/index.js";
 import type { ClusterRouting } from "../../runtimes/oci/network/state.js";
 import type { InProcessConnection } from "../../server/http/tls-terminator.js";
-import type { PathFaults } from "../../simulation/container/index.js";
 import type { ContainersOptions } from "../../simulation/runtime/index.js";
 import { serveProxyPorts } from "./proxy-servers.js";
 

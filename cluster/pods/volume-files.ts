@@ -6,11 +6,11 @@ import { NODES, type PersistentVolume } from "../../client/api.js";
 import { createDiskFolders, type DiskLocation, hasOnlyFolders } from "../../client/disks/disk-folders.js";
 import { hasUserPath, identifyDisk } from "../../client/disks/disk-identity.js";
 import type { Informers } from "../../client/index.js";
+import type { Containers } from "../../containers/contract/index.js";
 import { volumeFitsNode } from "../../controllers/volume/match.js";
 import type { VolumeFiles } from "../../diagnosis/context.js";
 import type { Folders } from "../../kubelet/folders/index.js";
 import { normalizePath } from "../../kubelet/folders/links.js";
-import type { Containers } from "../../simulation/container/index.js";
 
 interface VolumeFilesDeps {
   readonly stateFolder: string;

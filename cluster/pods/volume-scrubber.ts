@@ -6,6 +6,7 @@ import { NODES, type Node, PERSISTENT_VOLUMES, type PersistentVolume } from "../
 import { createDiskFolders } from "../../client/disks/disk-folders.js";
 import { hasUserPath } from "../../client/disks/disk-identity.js";
 import type { Informers } from "../../client/index.js";
+import type { Containers } from "../../containers/contract/index.js";
 import { volumeFitsNode } from "../../controllers/volume/match.js";
 import type { VolumeScrubber } from "../../controllers/volume/provisioner/directory.js";
 import { removeTree, removeTreeSync } from "../../host/files/remove-tree.js";
@@ -14,7 +15,6 @@ import type { Folders } from "../../kubelet/folders/index.js";
 import { nodeFolder } from "../../kubelet/folders/paths.js";
 import { findProvisionedFolder } from "../../kubelet/folders/provisioned-paths.js";
 import { findInProvisioned } from "../../kubelet/volume-manager/folder-sources.js";
-import type { Containers } from "../../simulation/container/index.js";
 
 interface ScrubberDeps {
   readonly stateFolder: string;

@@ -3,7 +3,7 @@
 import { correctTypo } from "../../api/kinds/nearest.js";
 import { isWithin } from "../../api/machinery/paths.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
-import type { RunEvidence } from "../../simulation/container/index.js";
+import type { RunEvidence } from "../../containers/contract/index.js";
 import type { InspectedContainer } from "../containers/inspected.js";
 import { maskSecrets } from "../containers/secret-masking.js";
 import { findInnermostMount } from "../containers/server-directory.js";

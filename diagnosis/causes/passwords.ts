@@ -1,8 +1,8 @@
 /** Explains a password that a database server found to differ from the one in its data directory. */
 
 import { type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
+import type { StalePassword } from "../../containers/contract/index.js";
 import type { ContainerEvidence, ProbeFailure } from "../../kubelet/pod/evidence.js";
-import type { StalePassword } from "../../simulation/container/index.js";
 import type { InspectedContainer } from "../containers/inspected.js";
 import { currentConfig, environmentOf } from "../containers/settings.js";
 import type { CheckContext } from "../context.js";

@@ -3,9 +3,9 @@
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { advise, type Fix, say } from "../../client/explanations/phrase.js";
+import type { NetworkAddress } from "../../containers/contract/index.js";
 import type { ProbeFailure } from "../../kubelet/pod/evidence.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
-import type { Place } from "../../simulation/container/index.js";
 import { isLoopback } from "../../simulation/kernel/loopback.js";
 import { findDatabaseImage } from "../containers/database-images.js";
 import { HANDLERS, type InspectedContainer, PROBES } from "../containers/inspected.js";
@@ -59,7 +59,7 @@ export function adviseOnProbePort(
   context: CheckContext,
   target: InspectedContainer,
   { probe, closed }: ProbeFailure,
-  open: readonly Place[],
+  open: readonly NetworkAddress[],
 ): Fix | undefined {
   const { pod, container } = target;
   const handler = HANDLERS.find((name) => container[probe]?.[name]);

@@ -5,8 +5,8 @@
 import type { Volume, VolumeMount } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { incidental, type Phrase, say } from "../../client/explanations/phrase.js";
+import type { NetworkAddress } from "../../containers/contract/index.js";
 import { TOKEN_MOUNT } from "../../kubelet/placeholder/ports.js";
-import type { Place } from "../../simulation/container/index.js";
 import { containersOf, type InspectedContainer } from "../containers/inspected.js";
 import { maskSecrets } from "../containers/secret-masking.js";
 import type { CheckContext } from "../context.js";
@@ -19,7 +19,7 @@ const DEFAULT_FILE_MODE = 0o644;
 export const isRealContainer = (context: CheckContext, { pod, container }: InspectedContainer): boolean =>
   context.realRunOf(pod.metadata.uid ?? "", container.name) !== undefined;
 
-function findRealSockets(context: CheckContext, pod: Pod): readonly Place[] | undefined {
+function findRealSockets(context: CheckContext, pod: Pod): readonly NetworkAddress[] | undefined {
   for (const { container } of containersOf(pod)) {
     const sockets = context.evidence(pod.metadata.uid ?? "", container.name)?.listRealSockets?.();
     if (sockets) return sockets;

@@ -1,6 +1,6 @@
 /** The fixes for a password that has changed since a program stored it. */
 import { advise, type Fix, type NamedObject, rollingOut, say } from "../../client/explanations/phrase.js";
-import type { StalePassword } from "../../simulation/container/index.js";
+import type { StalePassword } from "../../containers/contract/index.js";
 import { either, ifSo, inSteps } from "../findings/fix-steps.js";
 import { startEmpty } from "../storage/recipes.js";
 

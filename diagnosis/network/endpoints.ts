@@ -8,9 +8,9 @@ import { formatPatch, kubectl, kubectlPatch } from "../../client/explanations/co
 import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
 import { advise, type Fix, incidental, type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import { containerStatusesOf, isPodReady } from "../../client/helpers/pod-util.js";
+import type { NetworkAddress } from "../../containers/contract/index.js";
 import { SERVICE_NAME_LABEL } from "../../controllers/endpointslice/slices.js";
 import { explainUnavailablePods } from "../../controllers/runtime/explanations.js";
-import type { Place } from "../../simulation/container/index.js";
 import { isLoopback } from "../../simulation/kernel/loopback.js";
 import { explainAbsentAddon } from "../built-ins/absent-addons.js";
 import type { CheckContext } from "../context.js";
@@ -159,7 +159,7 @@ export function retarget(
 }
 
 /** Lists the ports that are open to other pods. */
-export const reachablePorts = (open: readonly Place[]): number[] => [
+export const reachablePorts = (open: readonly NetworkAddress[]): number[] => [
   ...new Set(open.flatMap(({ address, port }) => (isLoopback(address) ? [] : port))),
 ];
 

@@ -28,9 +28,9 @@ import {
 } from "../../client/explanations/phrase.js";
 import type { BlockedConnection } from "../../client/explanations/refusals.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
+import type { PolicyRefusal, TransportProtocol } from "../../containers/contract/index.js";
 import { createAddressIndex } from "../../kubelet/network/address-owners.js";
 import { attemptOf } from "../../kubelet/network/policies/index.js";
-import type { PolicyRefusal, Protocol } from "../../simulation/container/index.js";
 import type { CheckContext } from "../context.js";
 import { nameFrom } from "../findings/cause-id.js";
 import { formatList } from "../findings/finding.js";
@@ -152,7 +152,7 @@ export function explainPolicies(
 export function explainDenial(
   inquiry: ServiceInquiry,
   refusal: PolicyRefusal,
-  protocol: Protocol,
+  protocol: TransportProtocol,
   from = inquiry.pod?.status?.podIP ?? "",
 ): NetworkCause {
   const { pod } = inquiry;

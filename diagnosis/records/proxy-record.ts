@@ -2,8 +2,8 @@
 
 import type { ServiceBackendPort } from "../../api/kinds/schema/api/networking.v1.js";
 import { BoundedMap } from "../../api/machinery/bounded-map.js";
+import type { NetworkRefusal } from "../../containers/contract/index.js";
 import { MAX_PER_KIND } from "../../kubelet/containers/drivers/refusals.js";
-import type { NetworkRefusal } from "../../simulation/container/index.js";
 import type { RepeatedAttempts } from "./attempts.js";
 
 export interface ProxyConnectionFailure {

@@ -2,8 +2,8 @@
 
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { incidental, type Phrase, say } from "../../client/explanations/phrase.js";
+import type { FilePermissions, MissingCapability, Operation } from "../../containers/contract/index.js";
 import { TOKEN_MOUNT } from "../../kubelet/placeholder/ports.js";
-import type { FilePermissions, MissingCapability, Operation } from "../../simulation/container/index.js";
 import type { InspectedContainer } from "../containers/inspected.js";
 import { findInnermostMount } from "../containers/server-directory.js";
 import { findConfig } from "../containers/settings.js";

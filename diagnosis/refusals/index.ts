@@ -3,9 +3,9 @@ import { baseNameOf, toReference } from "../../api/machinery/image-reference.js"
 import { PODS, splitKey } from "../../client/api.js";
 import { incidental, type Phrase, phraseValuesEqual, say, verbatim } from "../../client/explanations/phrase.js";
 import { parseTime } from "../../client/helpers/time.js";
+import type { ContainerName } from "../../containers/contract/index.js";
 import { servicesAt } from "../../kubelet/kube-proxy/index.js";
 import type { OperationFailure, RefusalEntry } from "../../kubelet/pod/refusals.js";
-import type { ContainerName } from "../../simulation/container/index.js";
 import { containersOf, type InspectedContainer } from "../containers/inspected.js";
 import { maskSecrets, maskWords } from "../containers/secret-masking.js";
 import type { CheckContext } from "../context.js";

@@ -1,7 +1,7 @@
 /** Says where the two sides of a rejected login have the refused value from. Never prints a value. */
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { joinPhrases, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
-import type { LoginRefusal, LoginVariables } from "../../simulation/container/index.js";
+import type { LoginRefusal, LoginVariables } from "../../containers/contract/index.js";
 import type { InspectedContainer } from "../containers/inspected.js";
 import type { CheckContext } from "../context.js";
 import { findUnexpandedVariables, variablesOf } from "../evidence/injected.js";

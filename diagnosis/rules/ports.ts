@@ -6,7 +6,7 @@ import { isAddon } from "../../client/helpers/addons.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
-import type { Place } from "../../simulation/container/index.js";
+import type { NetworkAddress } from "../../containers/contract/index.js";
 import { HANDLERS, PROBES } from "../containers/inspected.js";
 import { settingsOf, withoutComments } from "../containers/settings.js";
 import type { CheckContext, CheckRule } from "../context.js";
@@ -170,7 +170,7 @@ function checkClosedPort(
 }
 
 /** Returns where a pod listens instead, if it certainly does not serve the port. */
-function findOtherSockets(context: CheckContext, pod: Pod, port: number): readonly Place[] | undefined {
+function findOtherSockets(context: CheckContext, pod: Pod, port: number): readonly NetworkAddress[] | undefined {
   if (pod.spec.hostNetwork || isAddon(pod)) return undefined;
   const open = context.findListeners(pod.metadata.uid ?? "", port);
   if (!open || !isClosed(port, open)) return undefined;

@@ -1,6 +1,12 @@
 /** Lets code outside the kubelet's sync loop, such as exec, logs and the diagnosis, reach running containers. */
 
-import type { ApiAttempt, ContainerLoss, Place, RunningContainer, StandIn } from "../../simulation/container/index.js";
+import type {
+  ApiAttempt,
+  ContainerLoss,
+  NetworkAddress,
+  RunningContainer,
+  StandIn,
+} from "../../containers/contract/index.js";
 import type { ContainerEvidence } from "../pod/evidence.js";
 import type { FirstStart } from "../pod/first-start.js";
 import type { RealRun } from "../pod/real-runtime.js";
@@ -37,7 +43,11 @@ function mayListenOn(container: ContainerRecord, port: number): boolean {
 }
 
 /** Lists a pod's TCP sockets without waking it. Undefined if the real pod may listen on `port` too. */
-export function findListeners(runner: Runner | undefined, uid: string, port: number): readonly Place[] | undefined {
+export function findListeners(
+  runner: Runner | undefined,
+  uid: string,
+  port: number,
+): readonly NetworkAddress[] | undefined {
   const { ip, containers = [] } = runner?.options.find(uid) ?? {};
   const running = containers.filter(isRunning);
   if (!ip || running.some((container) => mayListenOn(container, port))) return undefined;

@@ -7,7 +7,7 @@
  */
 import type { ActivityTracker } from "../../client/component/types.js";
 import { MIN_GRACE_MS } from "../../client/helpers/grace-period.js";
-import type { Containers, HeldTimers, RunningContainer, UnsavedData } from "../../simulation/container/index.js";
+import type { Containers, HeldTimers, RunningContainer, UnsavedData } from "../../containers/contract/index.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../pod/real-time.js";
 import { allContainers, type ContainerRecord, isRunning, type PodRecord } from "../pod/records.js";
 import { NEVER } from "../pod/step.js";

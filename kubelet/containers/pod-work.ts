@@ -1,6 +1,6 @@
 import type { WorkLength } from "../../api/machinery/budgets.js";
 import type { ActivityTracker } from "../../client/component/types.js";
-import type { RunningContainer } from "../../simulation/container/index.js";
+import type { RunningContainer } from "../../containers/contract/index.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../pod/real-time.js";
 import type { PodRecord } from "../pod/records.js";
 

@@ -1,7 +1,7 @@
 /** Creates, starts and stops the programs of the containers on all nodes, and runs their hooks. */
 
 import type { Pod } from "../../client/api.js";
-import type { OnAttempt, RunningContainer } from "../../simulation/container/index.js";
+import type { OnAttempt, RunningContainer } from "../../containers/contract/index.js";
 import { hookFailedEvent, type PodEvent } from "../pod/events.js";
 import type { ContainerProgram } from "../pod/program.js";
 import { allContainers, type ContainerRecord, type PodRecord } from "../pod/records.js";

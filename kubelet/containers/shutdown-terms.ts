@@ -1,7 +1,7 @@
 /** Tells the runtime how to stop a container after its kubelet has stopped. Source: kubernetes.io, "Node Shutdowns". */
 import { setTimeout as sleep } from "node:timers/promises";
 import { secondsToMs } from "../../api/machinery/int64.js";
-import type { ShutdownTerms } from "../../simulation/container/index.js";
+import type { ShutdownTerms } from "../../containers/contract/index.js";
 import { runHook } from "./handlers/hooks.js";
 import type { HandlerTarget } from "./handlers/target.js";
 

@@ -1,6 +1,6 @@
 /** Starts deferred programs, and brings them to the state that they would have if they had run all along. */
 import type { Clock } from "../../client/component/types.js";
-import type { RunningContainer } from "../../simulation/container/index.js";
+import type { RunningContainer } from "../../containers/contract/index.js";
 import type { ContainerProgram } from "../pod/program.js";
 import { type ContainerRecord, isAwaitingResume, type PodRecord } from "../pod/records.js";
 import type { HandlerTarget } from "./handlers/target.js";

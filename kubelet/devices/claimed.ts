@@ -6,7 +6,7 @@ import type { DeviceRequestAllocationResult } from "../../api/kinds/schema/api/r
 import { quantityValue } from "../../api/machinery/quantity.js";
 import type { Node, Pod } from "../../client/api.js";
 import { type ResourceClaim, resolvePodClaim } from "../../client/helpers/resource-claims.js";
-import type { ContainerGPU } from "../../simulation/container/index.js";
+import type { ContainerGPU } from "../../containers/contract/index.js";
 import { GPU_DRIVER, MAX_GPUS, makeGPU, nodeGPUs } from "./gpus.js";
 
 /** Finds a claim in the namespace of the pod. */

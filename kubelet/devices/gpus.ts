@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import type { Node } from "../../client/api.js";
 import type { DeviceClass, ResourceSlice } from "../../client/helpers/resource-claims.js";
-import type { ContainerGPU } from "../../simulation/container/index.js";
+import type { ContainerGPU } from "../../containers/contract/index.js";
 
 export const GPU_DRIVER = "gpu.mockube.dev";
 /** The Node annotation that sets the number of GPUs and optionally their model, such as `8 NVIDIA H100 80GB HBM3`. */

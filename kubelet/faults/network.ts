@@ -1,5 +1,5 @@
 /** The partitions and the silent addresses of one cluster. They last as long as its kubelets run. */
-import type { PathFaults } from "../../simulation/container/index.js";
+import type { PathFaults } from "../../containers/contract/index.js";
 import { dropsPackets, type Partition, type Party } from "./partitions.js";
 
 /** Stands for the API server as a client, because it shares its address with the clients on the host. */

@@ -4,7 +4,7 @@
  */
 import { lstatSync, readlinkSync } from "node:fs";
 import { basename, join, posix, relative, sep } from "node:path";
-import type { Containers } from "../../simulation/container/index.js";
+import type { Containers } from "../../containers/contract/index.js";
 
 export type FileKind = "directory" | "file" | "link";
 

@@ -1,10 +1,10 @@
 import { BoundedMap } from "../../api/machinery/bounded-map.js";
-import type { Place } from "../../simulation/container/index.js";
+import type { NetworkAddress } from "../../containers/contract/index.js";
 
 const MAX_SESSIONS = 10_000;
 
 /** The endpoint that a client used last, and when its session times out. */
-type AffinitySession = Place & { readonly expiresAt: number };
+type AffinitySession = NetworkAddress & { readonly expiresAt: number };
 
 /**
  * Creates a function that applies session affinity to a Service's endpoints. It moves the endpoint that the client used
@@ -13,11 +13,16 @@ type AffinitySession = Place & { readonly expiresAt: number };
  */
 export function createSessionAffinity(
   now: () => number,
-): (service: string, client: string, endpoints: readonly Place[], timeoutMs: number) => readonly Place[] {
+): (
+  service: string,
+  client: string,
+  endpoints: readonly NetworkAddress[],
+  timeoutMs: number,
+) => readonly NetworkAddress[] {
   // Ordered from the least to the most recently used.
   const sessions = new BoundedMap<string, AffinitySession>(MAX_SESSIONS);
 
-  const findLastUsed = (key: string, endpoints: readonly Place[]): Place | undefined => {
+  const findLastUsed = (key: string, endpoints: readonly NetworkAddress[]): NetworkAddress | undefined => {
     const session = sessions.get(key);
     const isActive = session !== undefined && session.expiresAt > now();
     if (!isActive) return undefined;

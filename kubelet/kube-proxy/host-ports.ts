@@ -3,7 +3,7 @@
 import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
-import type { Place, Protocol } from "../../simulation/container/index.js";
+import type { NetworkAddress, TransportProtocol } from "../../containers/contract/index.js";
 import { ANY_ADDRESS, hostPorts } from "../allocation/node-capacity.js";
 
 const BY_HOST_PORT = "hostports/port";
@@ -12,7 +12,12 @@ const BY_HOST_PORT = "hostports/port";
  * Finds the pod port that a node's `hostPort` maps to. `address` is the destination address, which must match the
  * mapping's `hostIP` if that is set.
  */
-type HostPorts = (node: string, address: string, port: number, protocol: Protocol) => Place | undefined;
+type HostPorts = (
+  node: string,
+  address: string,
+  port: number,
+  protocol: TransportProtocol,
+) => NetworkAddress | undefined;
 
 export function createHostPorts(informers: Informers): HostPorts {
   const pods = informers.informer<Pod>(PODS);

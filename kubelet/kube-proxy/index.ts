@@ -9,7 +9,7 @@ import { isInCIDR } from "../../api/machinery/ip.js";
 import { shuffled } from "../../api/machinery/lists.js";
 import { NODES, PODS } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
-import type { Place, Protocol, Route } from "../../simulation/container/index.js";
+import type { NetworkAddress, ServiceRoute, TransportProtocol } from "../../containers/contract/index.js";
 import { hostPorts } from "../allocation/node-capacity.js";
 import { type AddressIndex, internalAddress, nodeIPs } from "../network/address-owners.js";
 import { isProxied, type StoredService, serviceInformer, slicesByService } from "../network/endpoints.js";
@@ -29,14 +29,14 @@ interface ProxyOptions {
 }
 
 /** All the endpoints that a connection may get, before one is chosen. */
-export interface RoutePlan extends Route {
+export interface RoutePlan extends ServiceRoute {
   /** Set for session affinity. A client has one session for each `key`. */
   readonly affinity?: { readonly key: string; readonly seconds: number };
 }
 
 /** An address and port that may be translated: one of a Service, a node port or a host port. */
-export interface Frontend extends Place {
-  readonly protocol: Protocol;
+export interface Frontend extends NetworkAddress {
+  readonly protocol: TransportProtocol;
   /** Unless this is set, all clients on one node have the same plan. */
   readonly filtersClients?: boolean;
 }
@@ -73,7 +73,7 @@ function nodePortKeys(service: StoredService): string[] {
 }
 
 /** Whether `loadBalancerSourceRanges` blocks a client. The ranges do not apply to external IPs. */
-function isSourceBlocked(service: StoredService, to: Place, from: string): boolean {
+function isSourceBlocked(service: StoredService, to: NetworkAddress, from: string): boolean {
   const ranges = service.spec.loadBalancerSourceRanges ?? [];
   const isLoadBalancerIP = !service.spec.externalIPs?.includes(to.address);
   return isLoadBalancerIP && ranges.length > 0 && !ranges.some((range) => isInCIDR(range, from));
@@ -122,7 +122,7 @@ export class ServiceProxy {
   }
 
   /** Puts the endpoints in the order in which one connection tries them. */
-  choose({ endpoints, affinity, ...path }: RoutePlan, from: string): Route {
+  choose({ endpoints, affinity, ...path }: RoutePlan, from: string): ServiceRoute {
     const mixed = shuffled(endpoints, this.options.random);
     if (!affinity) return { endpoints: mixed, ...path };
     return { endpoints: this.applySessionAffinity(affinity.key, from, mixed, affinity.seconds * 1000), ...path };
@@ -132,13 +132,13 @@ export class ServiceProxy {
    * Finds where a connection may go, without side effects. Returns undefined if no Service has the address. `lost` means
    * that the packets are dropped or sent to a nonexistent address.
    */
-  plan(to: Place, from: string, protocol: Protocol): RoutePlan | "lost" | undefined {
+  plan(to: NetworkAddress, from: string, protocol: TransportProtocol): RoutePlan | "lost" | undefined {
     const plan = this.route(to, from, protocol);
     const isThroughNode = typeof plan === "object" && this.options.addresses.nodeByIP(to.address);
     return isThroughNode ? { ...plan, via: to.address } : plan;
   }
 
-  private route(to: Place, from: string, protocol: Protocol): RoutePlan | "lost" | undefined {
+  private route(to: NetworkAddress, from: string, protocol: TransportProtocol): RoutePlan | "lost" | undefined {
     const { addresses } = this.options;
     const clientNode = addresses.nodeHostingIP(from);
     for (const service of this.services.byIndex(BY_ADDRESS, to.address)) {
@@ -158,7 +158,7 @@ export class ServiceProxy {
   private routeServiceAddress(
     service: StoredService,
     port: ServicePort,
-    to: Place,
+    to: NetworkAddress,
     from: string,
     clientNode: ProxyNode,
   ): RoutePlan | "lost" {
@@ -178,9 +178,9 @@ export class ServiceProxy {
 
   /** Routes a connection to a Service's node port or a pod's host port. */
   private routeNodeAddress(
-    to: Place,
+    to: NetworkAddress,
     from: string,
-    protocol: Protocol,
+    protocol: TransportProtocol,
     clientNode: ProxyNode,
   ): RoutePlan | "lost" | undefined {
     // For a `hostNetwork` pod, loopback means its own node.

@@ -1,10 +1,10 @@
 /** Selects the endpoints of a service that a connection may use. Pure. Source: pkg/proxy/topology.go. */
 import type { Endpoint } from "../../api/kinds/schema/api/discovery.v1.js";
-import type { Place } from "../../simulation/container/index.js";
+import type { NetworkAddress } from "../../containers/contract/index.js";
 
 export interface ServiceEndpoint extends Endpoint {
   /** The endpoint's address and port. */
-  readonly place: Place;
+  readonly place: NetworkAddress;
 }
 
 /** The location of the client that opens a connection. */

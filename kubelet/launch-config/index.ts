@@ -5,7 +5,7 @@
 
 import type { Container, PodSecurityContext, Sysctl } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import { LOWEST_PORT_SYSCTL } from "../../simulation/container/index.js";
+import { LOWEST_PORT_SYSCTL } from "../../containers/contract/index.js";
 import { containerGPUs } from "../devices/claimed.js";
 import { computePodHostname, kernelHostname } from "../network/hostname.js";
 import { resolveImage } from "../pod/identity.js";

@@ -8,7 +8,7 @@ import { quantityOf } from "../../api/kinds/resource-list.js";
 import type { Container, ResourceRequirements } from "../../api/kinds/schema/api/core.v1.js";
 import { quantityMilliValue, quantityValue } from "../../api/machinery/quantity.js";
 import type { Node, Pod } from "../../client/api.js";
-import type { Limits } from "../../simulation/container/index.js";
+import type { Limits } from "../../containers/contract/index.js";
 
 type ResourceRequester = { readonly resources?: ResourceRequirements };
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { VolumeFile } from "../../simulation/container/index.js";
+import type { VolumeFile } from "../../containers/contract/index.js";
 
 /**
  * Calls `get` and returns its result. The result is also recorded, so that the volume's files are rebuilt when it

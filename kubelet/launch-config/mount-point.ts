@@ -2,7 +2,7 @@
 
 import type { Container, Volume } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import type { SetUpError } from "../../simulation/container/index.js";
+import type { SetUpError } from "../../containers/contract/index.js";
 import { normalizePath } from "../folders/links.js";
 import { createErrorMessage } from "../pod/runtime-errors.js";
 import { claimOf } from "../volume-manager/volumes.js";

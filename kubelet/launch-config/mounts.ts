@@ -3,7 +3,7 @@
 import type { Volume, VolumeMount } from "../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../api/machinery/field.js";
 import type { Pod } from "../../client/api.js";
-import type { Mount } from "../../simulation/container/index.js";
+import type { Mount } from "../../containers/contract/index.js";
 import { normalizePath } from "../folders/links.js";
 import { sharedEtcFile } from "../folders/paths.js";
 import { kernelHostname, type PodHostname } from "../network/hostname.js";

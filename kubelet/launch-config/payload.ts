@@ -10,7 +10,7 @@ import type {
   VolumeProjection,
 } from "../../api/kinds/schema/api/core.v1.js";
 import type { ObjectMeta, Pod } from "../../client/api.js";
-import type { VolumeFile } from "../../simulation/container/index.js";
+import type { VolumeFile } from "../../containers/contract/index.js";
 import { type ProjectionEntry, projectionId } from "../certificates/sources.js";
 import type { ConfigKind, ConfigLookup, ConfigObject } from "../pod/start-inputs.js";
 import { metadataField, resourceField } from "./fields.js";

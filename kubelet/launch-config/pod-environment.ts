@@ -1,7 +1,7 @@
 /** What a launch configuration is built from. */
 
 import type { Pod } from "../../client/api.js";
-import type { ContainerConfig } from "../../simulation/container/index.js";
+import type { ContainerConfig } from "../../containers/contract/index.js";
 import type { CertificateProjections } from "../certificates/index.js";
 import type { ClaimLookup } from "../devices/claimed.js";
 import type { Folders } from "../folders/index.js";

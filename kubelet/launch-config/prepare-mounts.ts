@@ -6,7 +6,7 @@
 import type { Container, VolumeMount } from "../../api/kinds/schema/api/core.v1.js";
 import { isWithin } from "../../api/machinery/paths.js";
 import type { Pod } from "../../client/api.js";
-import type { Containers } from "../../simulation/container/index.js";
+import type { Containers } from "../../containers/contract/index.js";
 import { normalizePath } from "../folders/links.js";
 import { emptyDirFolder, sharedEtcFile } from "../folders/paths.js";
 import { computePodHostname } from "../network/hostname.js";

@@ -15,7 +15,7 @@ import {
 import { CHANGES_ONLY, type Informer } from "../../client/client.js";
 import type { ControllerContext } from "../../client/controller/types.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
-import type { Containers } from "../../simulation/container/index.js";
+import type { Containers } from "../../containers/contract/index.js";
 import type { CertificateProjections } from "../certificates/index.js";
 import { releaseNodeDisk } from "../folders/deleted-nodes.js";
 import { findProvisionedFolder, listProvisionedNames } from "../folders/provisioned-paths.js";

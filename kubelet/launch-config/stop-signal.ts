@@ -1,4 +1,4 @@
-import { parseSignal, type Signal } from "../../simulation/container/index.js";
+import { parseSignal, type Signal } from "../../containers/contract/index.js";
 import type { ContainerSpec } from "../pod/spec.js";
 
 /** The signal that replaces the image's STOPSIGNAL. Undefined also if the simulated kernel lacks it, as it does SIGRTMIN. */

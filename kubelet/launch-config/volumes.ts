@@ -3,7 +3,7 @@
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { canonicalImage } from "../../api/machinery/image-reference.js";
 import type { Pod } from "../../client/api.js";
-import type { VolumeSource } from "../../simulation/container/index.js";
+import type { VolumeSource } from "../../containers/contract/index.js";
 import { groupOf, resolveFolderSource } from "../volume-manager/folder-sources.js";
 import { type DependencyReader, liveFiles } from "./live-files.js";
 import { buildVolumeFiles, type VolumeFileSources } from "./payload.js";

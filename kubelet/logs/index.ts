@@ -7,8 +7,8 @@ import { closeSync, type Dirent, fstatSync, openSync, readdirSync, readSync, sta
 import path from "node:path";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import type { ByteSink } from "../../containers/contract/index.js";
 import { removeTreeSync } from "../../host/files/remove-tree.js";
-import type { Sink } from "../../simulation/container/index.js";
 import { isPodFolder } from "../folders/index.js";
 import type { ContainerAttempt, LogWriter } from "../pod/program-state.js";
 import { LogFollower } from "./follower.js";
@@ -139,7 +139,7 @@ class OpenLog implements LogWriter {
     for (const follower of this.followers) follower.notify();
   }
 
-  private createSink(stream: OutputName): Sink {
+  private createSink(stream: OutputName): ByteSink {
     let splitter: LogLineSplitter | undefined;
     return {
       write: (bytes, done) => {

@@ -5,9 +5,9 @@
 
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { INCOMPLETE_DATA_PREFIX } from "../../containers/contract/index.js";
 import { removeFileSync } from "../../host/files/remove-tree.js";
 import { replaceFileSync } from "../../host/files/replace-file.js";
-import { INCOMPLETE_DATA_PREFIX } from "../../simulation/container/index.js";
 import { SKIP_SOURCES, type SkippedCommand } from "../pod/skips.js";
 
 /** Whether a placeholder has replaced the container's command, because mockube cannot simulate that. */

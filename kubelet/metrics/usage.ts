@@ -3,7 +3,7 @@
 import { isQuantity, scaledBigInt } from "../../api/machinery/quantity.js";
 import type { Node, Pod } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
-import type { RunEvidence } from "../../simulation/container/index.js";
+import type { RunEvidence } from "../../containers/contract/index.js";
 import { readContainerAnnotation } from "../placeholder/annotations.js";
 import { atPace, type Pace, type PacedDuration } from "../pod/pace.js";
 import { type ContainerSpec, statusesOf } from "../pod/spec.js";

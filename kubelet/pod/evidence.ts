@@ -2,7 +2,7 @@
  * What the kubelet saw of a container and the API does not show. It is only for the diagnosis, and is lost after a restart. A
  * fork keeps only why a container with a back-off has failed.
  */
-import type { Place, RunEvidence, StalePassword } from "../../simulation/container/index.js";
+import type { NetworkAddress, RunEvidence, StalePassword } from "../../containers/contract/index.js";
 import type { RefusalEntry } from "./refusals.js";
 
 type ProbeField = "startupProbe" | "readinessProbe" | "livenessProbe";
@@ -14,7 +14,7 @@ export interface ProbeFailure {
   /** Set if an annotation failed the probe. */
   readonly isAnnotated: boolean;
   /** The port that refused the probe. For a startup or liveness probe, also where the pod listened then, if certain. */
-  readonly closed?: { readonly port: number; readonly open: readonly Place[] | undefined } | undefined;
+  readonly closed?: { readonly port: number; readonly open: readonly NetworkAddress[] | undefined } | undefined;
 }
 
 /** How often a probe has failed again after a success. */
@@ -56,7 +56,7 @@ export interface ContainerEvidence {
   /** Of the current run. */
   readonly run?: RunEvidence | undefined;
   /** Asks the kernel where the pod listens, if this is a real container that runs. */
-  readonly listRealSockets?: () => readonly Place[] | undefined;
+  readonly listRealSockets?: () => readonly NetworkAddress[] | undefined;
   /** As the database server of the latest run has reported them. */
   readonly stalePasswords?: readonly StalePassword[] | undefined;
   /** The data directory of a simulated database whose init scripts have never finished. */

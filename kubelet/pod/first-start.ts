@@ -2,7 +2,7 @@
  * What every kind of container tells the code that copies or stops a cluster. An image's entry point takes a partly
  * initialised data folder for a complete one, so a server that is cut in its first start becomes ready without its data.
  */
-import type { RunningContainer } from "../../simulation/container/index.js";
+import type { RunningContainer } from "../../containers/contract/index.js";
 
 export interface WaitTerms {
   /** When the copy or stop was requested, from `performance.now()`. */

@@ -1,6 +1,6 @@
 /** Says why a container with a mapped image is not started. Its log, `why` and every refusal have the same words. */
 import { inEnglish, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
-import type { ImageHold } from "../../simulation/container/index.js";
+import type { ImageHold } from "../../containers/contract/index.js";
 
 export interface HeldContainer {
   readonly pod: string;

@@ -9,7 +9,7 @@
  * `exited` can follow any state, and is final. A simulated program passes through `starting` within one call. A local
  * program or a real container stays there until its process runs.
  */
-import type { RunningContainer, Sink } from "../../simulation/container/index.js";
+import type { ByteSink, RunningContainer } from "../../containers/contract/index.js";
 
 /** One run of a container; each restart begins a new one. */
 export interface ContainerAttempt {
@@ -22,8 +22,8 @@ export interface ContainerAttempt {
 
 /** Writes the output of a container into its log. */
 export interface LogWriter {
-  readonly stdout: Sink;
-  readonly stderr: Sink;
+  readonly stdout: ByteSink;
+  readonly stderr: ByteSink;
   /**
    * Sets the timestamp of the following output, or returns to the current time. A new log is backdated to its
    * container's start, because a program can start long after its container.

@@ -5,7 +5,7 @@ import type {
   RunningContainer,
   ShutdownTerms,
   SimulatedContainer,
-} from "../../simulation/container/index.js";
+} from "../../containers/contract/index.js";
 import type { FirstStart } from "./first-start.js";
 import type { ProgramExit, ProgramState } from "./program-state.js";
 import type { RealContainer } from "./real-runtime.js";

@@ -4,11 +4,11 @@ import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import type {
   ContainerConfig,
-  Place,
+  NetworkAddress,
   RunningContainer,
   SharedSysctls,
   ShutdownTerms,
-} from "../../simulation/container/index.js";
+} from "../../containers/contract/index.js";
 
 export interface StoredImage {
   /** The name with its digest, as in the `imageID` of a container status. */
@@ -102,7 +102,7 @@ export interface RealContainer extends RunningContainer {
   /** Changes its limits and its pod's, if they are enforced. Returns an error message if it cannot. */
   resize(pod: Pod, spec: Container): string | undefined;
   /** The TCP listeners of its pod, while it runs. */
-  listSockets(): readonly Place[] | undefined;
+  listSockets(): readonly NetworkAddress[] | undefined;
   /** Suspends it, and makes the `kill` that follows wait until no packet can leave its pod. */
   powerOff(): void;
   /** Leaves the container to the runtime, which stops it together with all others. */

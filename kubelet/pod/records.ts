@@ -6,7 +6,7 @@
 import { isSidecar } from "../../api/kinds/core/pod/visit.js";
 import type { Pod } from "../../client/api.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
-import type { ServerUnknowns, StandIn } from "../../simulation/container/index.js";
+import type { ServerUnknowns, StandIn } from "../../containers/contract/index.js";
 import type { NeededImage } from "./events.js";
 import type { ContainerEndCause, ContainerEvidence } from "./evidence.js";
 import { containerID, type ResolvedImage, resolveImage } from "./identity.js";

@@ -1,6 +1,6 @@
 /** What a container was recently refused. `containers/drivers/refusals.ts` records it. */
 
-import type { NetworkAttempt, Operation } from "../../simulation/container/index.js";
+import type { NetworkAttempt, Operation } from "../../containers/contract/index.js";
 import type { SkipSource } from "./skips.js";
 import type { StartSnapshot } from "./start-inputs.js";
 

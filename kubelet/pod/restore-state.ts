@@ -8,7 +8,7 @@
  * A simulated server also catches up, from before its `resume` until it serves again.
  */
 
-import type { ContainerMemory } from "../../simulation/container/index.js";
+import type { ContainerMemory } from "../../containers/contract/index.js";
 import type { ProbeType } from "./spec.js";
 import type { StartInputs } from "./start-inputs.js";
 

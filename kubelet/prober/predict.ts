@@ -1,6 +1,6 @@
 /** The results of probes that need not be sent. */
 
-import type { Containers } from "../../simulation/container/index.js";
+import type { Containers } from "../../containers/contract/index.js";
 import { describeNetworkError } from "../containers/handlers/dial.js";
 import type { Behaviour, ProbeFailureWindow } from "../placeholder/behaviour.js";
 import {

@@ -1,7 +1,7 @@
 /** Sends a probe to the program of a container. Source: pkg/kubelet/prober/prober.go runProbe, with pkg/probe. */
 
 import { fromHeaderBytes, UnsendableError } from "../../api/http/headers.js";
-import type { OnSkipped } from "../../simulation/container/index.js";
+import type { OnSkipped } from "../../containers/contract/index.js";
 import {
   DialError,
   describeNetworkError,

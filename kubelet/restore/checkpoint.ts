@@ -3,7 +3,7 @@
  * It is plain data that nothing modifies. It has the values of Secrets, and reaches the disk only in a saved snapshot.
  * `cluster/copies/snapshots/containers-format.ts` declares the stored fields.
  */
-import type { ContainerMemory } from "../../simulation/container/index.js";
+import type { ContainerMemory } from "../../containers/contract/index.js";
 import type { ConfigChanges } from "../launch-config/config-history.js";
 import type { IssuedTokens } from "../launch-config/tokens.js";
 import type { ProbeWorker } from "../pod/probe-worker.js";

@@ -6,7 +6,7 @@ import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import type { Containers, ProcessSession, ProcessStreams, WindowSize } from "../../simulation/container/index.js";
+import type { Containers, ProcessSession, ProcessStreams, WindowSize } from "../../containers/contract/index.js";
 import type { ContainerAccess } from "../containers/container-access.js";
 import type { ContainerLogs, LogChunks } from "../logs/index.js";
 import { HeldContainerError } from "../pod/hold.js";

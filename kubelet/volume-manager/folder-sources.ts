@@ -3,7 +3,7 @@
 import type { HostPathVolumeSource, Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { quantityValue } from "../../api/machinery/quantity.js";
 import type { CSIDriver, Node, PersistentVolume, Pod } from "../../client/api.js";
-import type { FolderSource } from "../../simulation/container/index.js";
+import type { FolderSource } from "../../containers/contract/index.js";
 import type { Folders } from "../folders/index.js";
 import { normalizePath } from "../folders/links.js";
 import { emptyDirFolder, nodeFolder } from "../folders/paths.js";

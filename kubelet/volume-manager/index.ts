@@ -20,7 +20,7 @@ import type { Client, Informer, Informers } from "../../client/client.js";
 import type { EventRecorder } from "../../client/component/types.js";
 import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
-import type { Containers } from "../../simulation/container/index.js";
+import type { Containers } from "../../containers/contract/index.js";
 import type { CertificateProjections } from "../certificates/index.js";
 import type { Folders } from "../folders/index.js";
 import { PerNode } from "../node/per-node.js";

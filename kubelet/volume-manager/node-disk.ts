@@ -1,6 +1,6 @@
 /** The initial files of a simulated node, which are the standard Linux paths that pods often mount. */
 import type { Node } from "../../client/api.js";
-import type { InitialFile } from "../../simulation/container/index.js";
+import type { InitialFile } from "../../containers/contract/index.js";
 import { nodeHosts } from "../network/hosts-file.js";
 import { nodeResolvConf } from "../network/resolv-conf.js";
 

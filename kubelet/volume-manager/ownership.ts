@@ -5,7 +5,7 @@
 
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import type { PersistentVolume, Pod } from "../../client/api.js";
-import type { Containers, GroupChangePolicy } from "../../simulation/container/index.js";
+import type { Containers, GroupChangePolicy } from "../../containers/contract/index.js";
 import type { PodEvent } from "../pod/events.js";
 import { type FolderEnvironment, resolveFolderSource } from "./folder-sources.js";
 import { supportsFsGroup } from "./mount-settings.js";

@@ -2,9 +2,9 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
+import type { VolumeFile } from "../../containers/contract/index.js";
 import { describeCrlfScript } from "../../host/files/crlf.js";
 import { UserError } from "../../host/user-error.js";
-import type { VolumeFile } from "../../simulation/container/index.js";
 import { quoteForSh } from "../commands/run.js";
 
 export const MAX_FOLDER_MIB = 32;

@@ -8,14 +8,14 @@ import path from "node:path";
 import type { Duplex } from "node:stream";
 import { splitReference } from "../../api/machinery/image-reference.js";
 import { renderKubeconfig } from "../../client/kubeconfig/render.js";
-import { UserError } from "../../host/user-error.js";
 import type {
+  ByteSink,
   ContainerConfig,
   Containers,
   RunningContainer,
-  Sink,
   VolumeFile,
-} from "../../simulation/container/index.js";
+} from "../../containers/contract/index.js";
+import { UserError } from "../../host/user-error.js";
 import { tryCall } from "../../simulation/errors.js";
 import type { ProcessFiles } from "../../simulation/files/files.js";
 import { LAB_SCRIPTS_PATH } from "../../simulation/images/catalogue/laptop.js";
@@ -63,7 +63,7 @@ const MAX_HOME_BYTES = 100 * 1024 * 1024;
 /** Outside a class, the cluster's port changes with each start, but the learner's kubeconfig stays. */
 const FIXED_API_PORT = 6443;
 /** Discards the output of the container's idle main process. */
-export const DISCARD: Sink = {
+export const DISCARD: ByteSink = {
   write(_, done) {
     done(true);
     return () => {};

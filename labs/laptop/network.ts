@@ -3,10 +3,10 @@
  * simulated network of the learner's own cluster. Neither leads to the host or to another learner.
  */
 import { type NodeNetwork, nodeNetworks } from "../../cluster/host-access/node-network.js";
+import type { NetworkStack } from "../../containers/contract/index.js";
 import { SystemError } from "../../simulation/errors.js";
 import type { ProcessFiles } from "../../simulation/files/files.js";
 import { isLoopback } from "../../simulation/kernel/loopback.js";
-import type { NetworkStack } from "../../simulation/kernel/network/stack.js";
 import { MAX_TCP_PORT } from "../../simulation/kernel/network/virtual-network.js";
 import { isInternetHost } from "../../simulation/kernel/supervision/knowledge.js";
 import { readHostsFile } from "../../simulation/lib/dns/resolver.js";

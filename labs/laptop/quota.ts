@@ -3,7 +3,7 @@
  * unprivileged process cannot set a quota there, so the learner's folders are measured.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Containers } from "../../simulation/container/index.js";
+import type { Containers } from "../../containers/contract/index.js";
 import { SystemError } from "../../simulation/errors.js";
 import { MAX_COUNTED_FILES } from "../../simulation/files/disk-space.js";
 

@@ -6,8 +6,8 @@
 import { existsSync } from "node:fs";
 import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
+import type { ContainerConfig, FolderSource, Mount } from "../../containers/contract/index.js";
 import { renameWithRetries } from "../../host/files/rename.js";
-import type { ContainerConfig, FolderSource, Mount } from "../../simulation/container/index.js";
 import { tryCall } from "../../simulation/errors.js";
 import type { ProcessFiles } from "../../simulation/files/files.js";
 import type { LayerEntry } from "../../simulation/files/layer.js";

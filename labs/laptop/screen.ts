@@ -1,7 +1,7 @@
 /** Connects a browser terminal to a shell in a learner's container. */
 import { Readable, Writable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
-import type { ContainerCommand, RunningContainer, WindowSize } from "../../simulation/container/index.js";
+import type { ContainerCommand, RunningContainer, WindowSize } from "../../containers/contract/index.js";
 import type { TerminalShell } from "../../ui/server/terminal.js";
 
 /** The terminal size to use if the browser sends input before it reports a size. */

@@ -1,5 +1,5 @@
 import { Readable, Writable } from "node:stream";
-import type { RunningContainer } from "../../simulation/container/index.js";
+import type { RunningContainer } from "../../containers/contract/index.js";
 import type { Process } from "../../simulation/kernel/program.js";
 import { SCRIPT_TIMEOUT_MS, type ScriptResult, TOO_MUCH_OUTPUT, timeoutMessage } from "../commands/run.js";
 

@@ -2,9 +2,9 @@
 
 import { randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
+import type { WindowSize } from "../../containers/contract/index.js";
 import { toShellExitCode } from "../../host/processes/exit-code.js";
 import { InputQueue, offerToPty } from "../../runtimes/common/terminal-input.js";
-import type { WindowSize } from "../../simulation/container/index.js";
 import { createEndFinder } from "./end-mark.js";
 import { childrenOf, createProcessControls, type SandboxStart, signalAll } from "./start.js";
 import type { SandboxedProcess } from "./types.js";

@@ -1,6 +1,6 @@
 /** The sandbox in which a learner's kubectl and Helm run. */
 import type { Duplex, Readable } from "node:stream";
-import type { WindowSize } from "../../simulation/container/index.js";
+import type { WindowSize } from "../../containers/contract/index.js";
 
 export type SandboxedProgram = "kubectl" | "helm";
 

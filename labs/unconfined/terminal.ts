@@ -6,8 +6,8 @@
 import { connect } from "node:net";
 import { pipeline } from "node:stream";
 import { type ListeningPort, listenTcp } from "../../cluster/network/tcp-listener.js";
+import type { WindowSize } from "../../containers/contract/index.js";
 import { type LentTerminal, lendTerminal } from "../../server/streams/lent-terminals.js";
-import type { WindowSize } from "../../simulation/container/index.js";
 
 export const TERMINAL_COMMANDS = ["attach", "debug", "exec", "run"];
 /** What kubectl prints because it does not know of the relay. */

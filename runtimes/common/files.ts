@@ -1,10 +1,10 @@
 /** Creates and reads the files in the temporary folder that each start of a process gets. */
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { MAX_TERMINATION_MESSAGE_BYTES } from "../../containers/contract/index.js";
 import { describeCrlfScript } from "../../host/files/crlf.js";
 import { readHead, readTail } from "../../host/files/read-head.js";
 import { UserError } from "../../host/user-error.js";
-import { MAX_TERMINATION_MESSAGE_BYTES } from "../../simulation/container/index.js";
 import type { GeneratedFile } from "./description.js";
 
 /** Linux reads at most this much of a script's `#!` line. */

@@ -4,8 +4,8 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { constants } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import type { ProcessSample } from "../../containers/contract/index.js";
 import { signalIfAlive } from "../../host/processes/kill-group.js";
-import type { ProcessSample } from "../../simulation/container/index.js";
 
 /** Where the processes of one container are found. */
 export interface ProcessRoots {

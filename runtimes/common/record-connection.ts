@@ -1,5 +1,6 @@
 import type { Duplex } from "node:stream";
-import { ConnectError, type OnAttempt } from "../../simulation/kernel/attempts.js";
+import type { OnAttempt } from "../../containers/contract/index.js";
+import { ConnectError } from "../../simulation/kernel/network/connect-error.js";
 import { onRefusedDriver } from "../../simulation/kernel/network/drivers.js";
 import { isRelayed, serverOf } from "../../simulation/kernel/network/virtual-network.js";
 

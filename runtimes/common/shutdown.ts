@@ -1,7 +1,7 @@
 /** Stops the real containers and local programs of a cluster side by side, after its kubelets have stopped. */
 import { MIN_GRACE_MS } from "../../client/helpers/grace-period.js";
+import type { ShutdownTerms } from "../../containers/contract/index.js";
 import type { GracefulStopTerms } from "../../kubelet/containers/graceful-stop.js";
-import type { ShutdownTerms } from "../../simulation/container/index.js";
 
 const REACTION_POLL_MS = 250;
 

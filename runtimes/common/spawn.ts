@@ -4,9 +4,9 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { PassThrough, type Readable, Writable } from "node:stream";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import type { WindowSize } from "../../containers/contract/index.js";
 import { toShellExitCode } from "../../host/processes/exit-code.js";
 import { loadPty } from "../../host/processes/pty.js";
-import type { WindowSize } from "../../simulation/container/index.js";
 import { commandEnv } from "./commands.js";
 import { InputQueue, isPtyOpen, offerToPty } from "./terminal-input.js";
 

@@ -17,9 +17,9 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
+import type { Mount, VolumeFile } from "../../containers/contract/index.js";
 import { removeFileSync, removeTreeSync } from "../../host/files/remove-tree.js";
 import { UserError } from "../../host/user-error.js";
-import type { Mount, VolumeFile } from "../../simulation/container/index.js";
 import { fsGroupMode } from "../../simulation/files/group.js";
 import { type HostFileSystem, LOCAL_FILE_SYSTEM } from "../../simulation/files/host.js";
 import { HostFileNames } from "../../simulation/files/host-names.js";

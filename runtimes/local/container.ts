@@ -3,8 +3,8 @@
 import { posix } from "node:path";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
+import type { ContainerConfig, StandIn, StandInImage, VolumeFile } from "../../containers/contract/index.js";
 import { ownProbePort } from "../../kubelet/placeholder/ports.js";
-import type { ContainerConfig, StandIn, StandInImage, VolumeFile } from "../../simulation/container/index.js";
 import { tryCall } from "../../simulation/errors.js";
 import { readUsers } from "../../simulation/files/users.js";
 import type { Process } from "../../simulation/kernel/program.js";

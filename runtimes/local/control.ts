@@ -1,6 +1,6 @@
 /** The cluster's end of the commands and faults of a local process that serves one container. */
 import { Writable } from "node:stream";
-import type { ContainerCommand, ProcessControl } from "../../simulation/container/index.js";
+import type { ContainerCommand, ProcessControl } from "../../containers/contract/index.js";
 import type { Process } from "../../simulation/kernel/program.js";
 import { listPrograms } from "./container.js";
 import type { LauncherLink } from "./link.js";

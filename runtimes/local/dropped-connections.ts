@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { ConnectError } from "../../simulation/kernel/attempts.js";
+import { ConnectError } from "../../simulation/kernel/network/connect-error.js";
 
 /** Linux gives up on a connection after 127 seconds. Source: tcp_syn_retries in tcp(7). */
 const MAX_ATTEMPTS = 127;

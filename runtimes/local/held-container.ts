@@ -2,8 +2,8 @@
 
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { inEnglish } from "../../client/explanations/phrase.js";
+import { type ImageHold, LAUNCHER_PREFIX, type StandIn } from "../../containers/contract/index.js";
 import { explainHold } from "../../kubelet/pod/hold.js";
-import { type ImageHold, LAUNCHER_PREFIX, type StandIn } from "../../simulation/container/index.js";
 
 /**
  * It never reports a launch, so the kubelet neither probes the container nor counts it as ready. A start error would

@@ -6,7 +6,7 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
-import type { ProcessSample, ShutdownTerms } from "../../simulation/container/index.js";
+import type { ProcessSample, ShutdownTerms } from "../../containers/contract/index.js";
 import { hasVolumeIn } from "../common/copy-pauses.js";
 import type {
   CommandAction,

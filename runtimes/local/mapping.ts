@@ -1,8 +1,8 @@
 /** The `run` option, which maps images to local programs. */
 
 import type { ImageReference } from "../../api/machinery/image-reference.js";
+import type { MappingSummary } from "../../containers/contract/index.js";
 import { databaseOfImage, databaseOfName } from "../../containers/databases/index.js";
-import type { MappingSummary } from "../../simulation/container/index.js";
 import { findImageName } from "../../simulation/modules/names.js";
 
 /** A program of this machine that runs in place of an image. */

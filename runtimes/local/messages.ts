@@ -3,7 +3,7 @@
 import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
 import type { ImageReference } from "../../api/machinery/image-reference.js";
-import type { ProcessSample, VolumeFile, WindowSize } from "../../simulation/container/index.js";
+import type { ProcessSample, VolumeFile, WindowSize } from "../../containers/contract/index.js";
 import type { VolumeMount } from "../common/volumes.js";
 
 /** A file of a volume. `content` is in base64. */

@@ -7,9 +7,9 @@ import { mkdirSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import type { ContainerConfig } from "../../containers/contract/index.js";
 import { databaseOfImage } from "../../containers/databases/index.js";
 import { removeTreeSync } from "../../host/files/remove-tree.js";
-import type { ContainerConfig } from "../../simulation/container/index.js";
 import type { RunMount } from "./messages.js";
 
 /** Creates the folders for those VOLUMEs that no volume of the pod covers. */

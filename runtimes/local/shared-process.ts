@@ -15,7 +15,7 @@ import type {
   ProcessSample,
   ShutdownTerms,
   Signal,
-} from "../../simulation/container/index.js";
+} from "../../containers/contract/index.js";
 import { tryCall } from "../../simulation/errors.js";
 import { pipeBothWays } from "../common/pipe.js";
 import { recordConnection, recordDriver } from "../common/record-connection.js";

@@ -1,5 +1,5 @@
 /** A local process in the graceful stop of a saved cluster, from the moment that its kubelet hands it over. */
-import type { ShutdownTerms } from "../../simulation/container/index.js";
+import type { ShutdownTerms } from "../../containers/contract/index.js";
 import type { StoppingContainer } from "../common/shutdown.js";
 import { type HandedProcess, type LauncherLink, waitForLauncher } from "./link.js";
 

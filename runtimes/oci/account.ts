@@ -1,8 +1,8 @@
 /** Chooses the user and groups of a real container. Sources: the OCI image specification, config.md; PodSecurityContext. Pure. */
 
+import type { ContainerConfig } from "../../containers/contract/index.js";
 import { UserError } from "../../host/user-error.js";
 import type { ContainerUser } from "../../kubelet/pod/real-runtime.js";
-import type { ContainerConfig } from "../../simulation/container/index.js";
 
 /** The image's USER, /etc/passwd and /etc/group. */
 interface ImageAccounts {

@@ -2,7 +2,7 @@
 
 import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
-import type { ContainerConfig } from "../../simulation/container/index.js";
+import type { ContainerConfig } from "../../containers/contract/index.js";
 import type { PlannedMount } from "../common/description.js";
 import { createFiles } from "../common/files.js";
 import { fstabLine, HostMounts } from "../common/host-mounts.js";

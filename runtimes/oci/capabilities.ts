@@ -1,5 +1,5 @@
 /** Decides which capabilities a real container gets, and which of its added capabilities have no effect. Pure. */
-import type { ContainerConfig } from "../../simulation/container/index.js";
+import type { ContainerConfig } from "../../containers/contract/index.js";
 import { computeCapabilities, listCapabilities } from "../../simulation/files/capabilities.js";
 
 type Request = Pick<ContainerConfig, "isPrivileged" | "capabilities">;

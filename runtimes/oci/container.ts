@@ -8,20 +8,20 @@ import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { taggedName } from "../../api/machinery/image-reference.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import type { Pod } from "../../client/api.js";
-import { signalIfAlive } from "../../host/processes/kill-group.js";
-import { UserError } from "../../host/user-error.js";
-import { computeLimits } from "../../kubelet/launch-config/limits.js";
-import type { ContainerUser, RealContainer, RealContainerRequest } from "../../kubelet/pod/real-runtime.js";
 import type {
   ContainerCommand,
-  Place,
+  NetworkAddress,
   ProcessSample,
   ProcessSession,
   ProcessStreams,
   ShutdownTerms,
   Signal,
   WindowSize,
-} from "../../simulation/container/index.js";
+} from "../../containers/contract/index.js";
+import { signalIfAlive } from "../../host/processes/kill-group.js";
+import { UserError } from "../../host/user-error.js";
+import { computeLimits } from "../../kubelet/launch-config/limits.js";
+import type { ContainerUser, RealContainer, RealContainerRequest } from "../../kubelet/pod/real-runtime.js";
 import { SystemError } from "../../simulation/errors.js";
 import { ANY_ADDRESS } from "../../simulation/kernel/network/virtual-network.js";
 import { runCommand } from "../common/commands.js";
@@ -527,7 +527,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     return this.streams.attach(streams, this.exited);
   }
 
-  listSockets(): Place[] | undefined {
+  listSockets(): NetworkAddress[] | undefined {
     return this.launched && this.isRunning ? readListeners(this.launched.network.owner.holderPid) : undefined;
   }
 

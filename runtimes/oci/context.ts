@@ -2,7 +2,7 @@
 
 import type { Clock } from "../../client/component/types.js";
 import type { Informers } from "../../client/index.js";
-import type { Containers } from "../../simulation/container/index.js";
+import type { Containers } from "../../containers/contract/index.js";
 import type { NamespaceFiles } from "../common/namespace-files.js";
 import type { ImageHost } from "./host.js";
 import type { RoutedCluster } from "./network/state.js";

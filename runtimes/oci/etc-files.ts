@@ -1,5 +1,5 @@
 /** /etc/hosts, /etc/hostname and /etc/resolv.conf belong to the pod, so its containers see each other's changes. */
-import type { ContainerConfig } from "../../simulation/container/index.js";
+import type { ContainerConfig } from "../../containers/contract/index.js";
 import type { PlannedMount } from "../common/description.js";
 import type { ClusterServices } from "./context.js";
 

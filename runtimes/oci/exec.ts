@@ -1,7 +1,7 @@
 /** Connects a command in a real container to its client. */
 import type { Readable, Writable } from "node:stream";
 import { finished } from "node:stream/promises";
-import type { ContainerCommand, ProcessStreams } from "../../simulation/container/index.js";
+import type { ContainerCommand, ProcessStreams } from "../../containers/contract/index.js";
 import type { RuncProcess } from "./runc.js";
 
 /** Copies output to a client. A command goes on after its client has left, so its output is then discarded. */

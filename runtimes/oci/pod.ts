@@ -3,10 +3,10 @@
 import { PODS, type Pod } from "../../client/api.js";
 import { isPodReady, isPodTerminal } from "../../client/helpers/pod-util.js";
 import { createShutdownStack, type ShutdownStack } from "../../client/helpers/shutdown-stack.js";
+import type { OnAttempt } from "../../containers/contract/index.js";
 import { UserError } from "../../host/user-error.js";
 import { computeLimits } from "../../kubelet/launch-config/limits.js";
 import type { RealContainerRequest } from "../../kubelet/pod/real-runtime.js";
-import type { OnAttempt } from "../../simulation/container/index.js";
 import { listProcessIds, type ProcessRoots } from "../common/process-tree.js";
 import { readResolvConf } from "../common/resolv-conf.js";
 import type { VolumeMount } from "../common/volumes.js";

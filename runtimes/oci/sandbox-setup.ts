@@ -5,9 +5,9 @@
  */
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
+import type { ByteSink } from "../../containers/contract/index.js";
 import { UserError } from "../../host/user-error.js";
 import type { CompletedInit, RealContainerRequest } from "../../kubelet/pod/real-runtime.js";
-import type { Sink } from "../../simulation/container/index.js";
 import type { RuntimeContext } from "./context.js";
 import REPLACE_FOLDER from "./replace-folder.sh" with { type: "text" };
 
@@ -90,7 +90,7 @@ export class SandboxSetup {
     if (this.completed.has(spec.name)) return;
     let output = "";
     let startError: string | undefined;
-    const tail: Sink = {
+    const tail: ByteSink = {
       write(bytes, done) {
         output = (output + Buffer.from(bytes).toString()).slice(-MAX_QUOTED_OUTPUT);
         done(true);

@@ -1,7 +1,7 @@
 /** Connects the standard streams of a real container to its log, and to the clients that attach. */
 import type { Readable, Writable } from "node:stream";
 import type { Clock } from "../../client/component/types.js";
-import type { ContainerConfig, ProcessSession, ProcessStreams, WindowSize } from "../../simulation/container/index.js";
+import type { ContainerConfig, ProcessSession, ProcessStreams, WindowSize } from "../../containers/contract/index.js";
 import { ContainerInput } from "../../simulation/runtime/input.js";
 import { ContainerOutput } from "../../simulation/runtime/output.js";
 import type { RuncProcess } from "./runc.js";

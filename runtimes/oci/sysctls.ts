@@ -6,9 +6,9 @@
 import { existsSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Pod } from "../../client/api.js";
+import type { ContainerConfig } from "../../containers/contract/index.js";
 import { readHead } from "../../host/files/read-head.js";
 import type { NodeSysctls, PrivateSysctl } from "../../kubelet/pod/real-runtime.js";
-import type { ContainerConfig } from "../../simulation/container/index.js";
 import type { PlannedMount } from "../common/description.js";
 import { createFiles } from "../common/files.js";
 import type { ClusterServices } from "./context.js";

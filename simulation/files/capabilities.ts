@@ -1,5 +1,6 @@
 /** The capabilities of a container's processes, as `/proc/self/status` shows them. */
 
+import type { CapabilityChanges } from "../../containers/contract/index.js";
 import type { ProcessFiles } from "./files.js";
 
 /** Capability names, ordered by bit number. Source: Linux, include/uapi/linux/capability.h. */
@@ -9,11 +10,6 @@ const NAMES =
   );
 
 export type Capability = "CHOWN" | "NET_ADMIN" | "NET_BIND_SERVICE" | "SETGID" | "SETUID" | "SYS_ADMIN";
-
-export interface CapabilityChanges {
-  readonly add?: readonly string[];
-  readonly drop?: readonly string[];
-}
 
 const ALL = (1n << BigInt(NAMES.length)) - 1n;
 /** containerd's default capability set. */

@@ -3,6 +3,7 @@
  * Documentation/admin-guide/cgroup-v2.rst.
  */
 
+import type { Limits } from "../../containers/contract/index.js";
 import { generatedFile, generatedFolder } from "./generated.js";
 import type { ContainerVolume } from "./node.js";
 import type { ShownMachine } from "./process-info.js";
@@ -62,15 +63,4 @@ export function cgroupVolume({ machine, limits = () => ({}) }: ControlGroup): Co
     ),
   );
   return { root, device: "cgroup", type: "cgroup2", space: () => ({ size: 0, used: 0 }) };
-}
-
-export interface Limits {
-  /** The relative CPU weight: 1024 per requested CPU. */
-  readonly cpuShares?: number;
-  /** Microseconds of CPU time per period of 100 ms. */
-  readonly cpuQuota?: number;
-  /** The memory limit in bytes. */
-  readonly memoryBytes?: number;
-  /** Processes with a higher value are killed first when the node runs out of memory. */
-  readonly oomScoreAdj?: number;
 }

@@ -1,5 +1,5 @@
+import type { GroupChangePolicy } from "../../containers/contract/index.js";
 import type { FileTreeNode } from "./node.js";
-import type { GroupChangePolicy } from "./volume-sources.js";
 
 const SETGID = 0o2000;
 const OWNER_AND_GROUP_READ = 0o440;

@@ -1,5 +1,6 @@
 import { chmodSync, type Stats } from "node:fs";
-import { isErrno, SystemError } from "../errors.js";
+import { isErrno } from "../../containers/contract/index.js";
+import { SystemError } from "../errors.js";
 import { LOCAL_FILE_SYSTEM } from "./host.js";
 
 /** Calls the host's file system, and converts its errors to SystemError. */

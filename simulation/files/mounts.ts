@@ -1,5 +1,12 @@
 /** Builds a container's mount table from its configuration. */
 import { posix } from "node:path";
+import type {
+  FolderSource,
+  GroupChangePolicy,
+  InitialFile,
+  Mount,
+  VolumeSource,
+} from "../../containers/contract/index.js";
 import { SystemError, unlessFailsWith, withSetUpError } from "../errors.js";
 import type { DiskFolder } from "./disk-nodes.js";
 import type { Disks } from "./disks.js";
@@ -10,7 +17,6 @@ import { type ContainerVolume, createSubVolume, DISK_DEVICE, type ProcessUser } 
 import { projectedVolume } from "./projected.js";
 import { sharedFileVolume } from "./shared-file.js";
 import { FileTree, type MountedNode, nodeMountsBelow, type TreeMount } from "./tree.js";
-import type { FolderSource, GroupChangePolicy, InitialFile, Mount, VolumeSource } from "./volume-sources.js";
 
 export const ROOT_USER: ProcessUser = { uid: 0, gid: 0, groups: [] };
 const SETGID = 0o2000;

@@ -1,5 +1,5 @@
+import type { FilePermissions, MissingCapability, Mount } from "../../containers/contract/index.js";
 import type { FullFile } from "../errors.js";
-import type { Mount } from "./volume-sources.js";
 
 export interface FileAccess {
   /** The absolute path. */
@@ -56,19 +56,4 @@ export function runUnobserved<T>(files: { observer?: FileObserver | undefined },
   } finally {
     files.observer = observer;
   }
-}
-
-/** The user who was denied, and the file or folder whose mode has denied it. */
-export interface FilePermissions {
-  readonly user: number;
-  readonly path: string;
-  readonly uid: number;
-  readonly gid: number;
-  readonly mode: number;
-}
-
-/** Only root has the container's capabilities. */
-export interface MissingCapability {
-  readonly capability: string;
-  readonly user: number;
 }

@@ -3,11 +3,11 @@
  */
 
 import { joinLines } from "../../api/machinery/lines.js";
-import type { Limits } from "./cgroup.js";
+import type { Limits, SharedSysctls } from "../../containers/contract/index.js";
 import { type FolderContents, generatedFile, generatedFolder, generatedLink } from "./generated.js";
 import type { ContainerVolume, FolderNode, MountInfo } from "./node.js";
 import type { ProcessInfo, ShownMachine } from "./process-info.js";
-import { KERNEL_RELEASE, type SharedSysctls, sysctlFolder } from "./sysctl.js";
+import { KERNEL_RELEASE, sysctlFolder } from "./sysctl.js";
 
 const TICKS_PER_SECOND = 100;
 const KIB = 1024;

@@ -3,11 +3,11 @@
  * symlink to it, and a symlink into `..data` for each visible name. Source: pkg/volume/util/atomic_writer.go.
  */
 
+import type { FilesSource, VolumeFile } from "../../containers/contract/index.js";
 import { fsGroupMode } from "./group.js";
 import { type FolderEntry, file, folder, type LayerEntry, link, mergeFolders, nested } from "./layer.js";
 import { memoryVolume } from "./memory.js";
 import { type ContainerVolume, DISK_DEVICE, MEMORY_DEVICE } from "./node.js";
-import type { FilesSource, VolumeFile } from "./volume-sources.js";
 
 const DEFAULT_TMPFS_MODE = 0o1777;
 const SETGID = 0o2000;

@@ -3,12 +3,12 @@
  * is in memory until its first change. Then it moves to the pod's folder, where restarts and forks find it.
  */
 import { posix } from "node:path";
+import type { FileSource } from "../../containers/contract/index.js";
 import { tryCall } from "../errors.js";
 import type { Disks } from "./disks.js";
 import { file, folder } from "./layer.js";
 import { memoryVolume } from "./memory.js";
 import { type ContainerVolume, DISK_DEVICE, type FileNode, type FolderNode } from "./node.js";
-import type { FileSource } from "./volume-sources.js";
 
 const MAX_FILE_BYTES = 1024 * 1024;
 

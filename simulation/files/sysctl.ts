@@ -1,5 +1,7 @@
 /** `/proc/sys`: the kernel settings that scripts and programs read. */
+
 import type { RandomStream } from "../../api/machinery/random-stream.js";
+import type { SharedSysctls } from "../../containers/contract/index.js";
 import { generatedFile, generatedFolder } from "./generated.js";
 import type { FileTreeNode, FolderNode } from "./node.js";
 
@@ -76,10 +78,4 @@ export function sysctlFolder(kernel: KernelSettings, prefix = ""): FolderNode {
     const names = [...new Set([...NAMES, ...sysctls.keys()])].filter((name) => name.startsWith(prefix));
     return Object.fromEntries(names.map(entryFor));
   });
-}
-
-/** Kernel settings that outlast a container. Names that are not among them are ignored. */
-export interface SharedSysctls {
-  get(name: string): string | undefined;
-  set(name: string, value: string): void;
 }

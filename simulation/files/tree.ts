@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
-import { type Errno, SystemError } from "../errors.js";
+import type { Errno, Mount, MountPropagation } from "../../containers/contract/index.js";
+import { SystemError } from "../errors.js";
 import {
   type ContainerVolume,
   createSubVolume,
@@ -11,7 +12,6 @@ import {
   type ProcessUser,
   type VolumeDiskLocation,
 } from "./node.js";
-import type { Mount, MountPropagation } from "./volume-sources.js";
 
 export interface TreeMount {
   /** The absolute path, without links. */

@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
+import type { FilePermissions } from "../../containers/contract/index.js";
 import { SystemError, tryCall, WriteError } from "../errors.js";
 import { mayChangeOwners } from "./capabilities.js";
 import type { Handle, Opening, ProcessFiles } from "./files.js";
@@ -14,7 +15,7 @@ import {
   type ProcessUser,
   type Stat,
 } from "./node.js";
-import type { FileAccess, FileObserver, FilePermissions, RefusedChange } from "./observer.js";
+import type { FileAccess, FileObserver, RefusedChange } from "./observer.js";
 import { type ChangeRecorder, type ChangeSaving, recorderFor } from "./saved/client-changes.js";
 import {
   type DirectoryEntry,

@@ -1,8 +1,9 @@
 /** The description of a simulated image. */
+
+import type { Signal } from "../../containers/contract/index.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FolderEntry } from "../files/layer.js";
 import type { Program } from "../kernel/program.js";
-import type { Signal } from "../kernel/signals.js";
 
 /** What is certain about a server with its default command line. Its start is deferred if nothing can make it fail. */
 export interface IdleServer {

@@ -1,7 +1,7 @@
 /** Decides which images a user should make real, so that one command runs the whole app. Pure. */
 
 import { splitReference } from "../../api/machinery/image-reference.js";
-import type { ImageInventory } from "../container/config.js";
+import type { ImageInventory } from "../../containers/contract/index.js";
 
 export interface RealImageAdvice {
   /** The new value of `realImages`. */

@@ -1,7 +1,7 @@
 /** Confines errors in a program's callbacks to its container. Uncaught, they would crash the Node process. */
 import { captureRejectionSymbol } from "node:events";
 import type { Duplex } from "node:stream";
-import type { NetworkStack } from "./network/stack.js";
+import type { NetworkStack } from "../../containers/contract/index.js";
 
 type OnError = (error: unknown) => void;
 

@@ -1,6 +1,6 @@
 /** Ties a refused attempt to the exit status that it causes, so that the diagnosis need not guess. */
 
-import type { Attempt } from "./attempts.js";
+import type { Attempt } from "../../containers/contract/index.js";
 
 export interface Cause {
   readonly attempt: Attempt;

@@ -1,5 +1,5 @@
+import type { Signal } from "../../containers/contract/index.js";
 import type { ProcessCauses } from "./causes.js";
-import type { Signal } from "./signals.js";
 
 export interface Child {
   readonly pid: number;

@@ -1,5 +1,6 @@
 /** Adds up the memory of one container's processes, and kills them if they exceed a limit. */
-import type { DeclaredUsage, MemoryConsumer, MemoryLimit } from "./memory.js";
+import type { DeclaredUsage, MemoryLimit } from "../../containers/contract/index.js";
+import type { MemoryConsumer } from "./memory.js";
 import type { KernelOptions } from "./options.js";
 
 /**

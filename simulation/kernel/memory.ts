@@ -3,14 +3,7 @@
  * killer enforces the limits.
  */
 
-/** The limit in a container's spec, or one of mockube's own: for all containers together, or for a single value. */
-export type MemoryLimit = "container" | "pool" | "value";
-
-/** What a load generator would use on a real node. */
-export interface DeclaredUsage {
-  readonly cpus: number;
-  readonly memoryBytes: number;
-}
+import type { MemoryLimit } from "../../containers/contract/index.js";
 
 /** A container, as the OOM killer sees it. */
 export interface MemoryConsumer {

@@ -1,10 +1,11 @@
 /** Opens paths as descriptors: regular files, and paths such as `/dev/stdout`. */
 import { posix } from "node:path";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
+import type { ByteSink } from "../../containers/contract/index.js";
 import { SystemError } from "../errors.js";
 import type { Handle, Opening } from "../files/files.js";
 import type { Process } from "./program.js";
-import { type ByteSink, type ByteSource, DEV_NULL, type Descriptor, noop, refCounted } from "./streams/descriptor.js";
+import { type ByteSource, DEV_NULL, type Descriptor, noop, refCounted } from "./streams/descriptor.js";
 import { isFifoIdle, openFifo } from "./streams/fifo.js";
 import type { OpenedFile } from "./streams/locks.js";
 

@@ -1,11 +1,10 @@
 /** What the runtime gives to a container's kernel, and to each process without a parent. */
 import type { RandomStream } from "../../api/machinery/random-stream.js";
+import type { NetworkStack, OnAttempt } from "../../containers/contract/index.js";
 import type { ProcessFiles } from "../files/files.js";
-import type { OnAttempt } from "./attempts.js";
 import type { DataSaves } from "./checkpoint/save-hooks.js";
 import type { ServerSettings } from "./checkpoint/server-settings.js";
 import type { MemoryPool } from "./memory.js";
-import type { NetworkStack } from "./network/stack.js";
 import type { PidAllocator } from "./pids.js";
 import type { Process } from "./program.js";
 import type { TimeSlicer } from "./scheduling/turns.js";

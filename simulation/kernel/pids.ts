@@ -1,8 +1,8 @@
 /** PID namespaces. Each container has its own, unless its pod shares one. */
 
+import type { Signal } from "../../containers/contract/index.js";
 import type { FolderNode } from "../files/node.js";
 import type { ProcessInfo } from "../files/process-info.js";
-import type { Signal } from "./signals.js";
 
 /** The processes of one container in a namespace. */
 export interface NamespaceMember {

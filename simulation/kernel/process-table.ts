@@ -1,8 +1,9 @@
 /** The running processes of one container. Other containers of its PID namespace see them through `pids.ts`. */
+
+import { SIGNALS } from "../../containers/contract/index.js";
 import type { FolderNode } from "../files/node.js";
 import type { ProcessInfo } from "../files/process-info.js";
 import type { NamespaceMember, PidAllocator } from "./pids.js";
-import { SIGNALS } from "./signals.js";
 import type { Task } from "./task.js";
 
 export class ProcessTable implements NamespaceMember {

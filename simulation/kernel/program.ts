@@ -5,19 +5,16 @@
  */
 
 import type { RandomStream } from "../../api/machinery/random-stream.js";
+import type { Attempt, ContainerName, DeclaredUsage, NetworkStack, Signal } from "../../containers/contract/index.js";
 import type { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FolderNode } from "../files/node.js";
 import type { ProcessInfo } from "../files/process-info.js";
-import type { Attempt, ContainerName } from "./attempts.js";
 import type { ProcessCauses } from "./causes.js";
 import type { ProcessCheckpoint } from "./checkpoint/process-checkpoint.js";
 import type { DescribeSetting } from "./checkpoint/server-settings.js";
 import type { Child } from "./child.js";
-import type { DeclaredUsage } from "./memory.js";
-import type { NetworkStack } from "./network/stack.js";
 import type { SpinDetector } from "./scheduling/spinning.js";
-import type { Signal } from "./signals.js";
 import type { Descriptor } from "./streams/descriptor.js";
 import type { Supervisor } from "./supervision/supervisor.js";
 import type { ProcessTrace } from "./supervision/trace.js";

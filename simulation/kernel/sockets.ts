@@ -1,14 +1,13 @@
 /** A container's use of its pod's network: which ports it may open, and what must be closed when it exits. */
 import type { Duplex } from "node:stream";
 import { countWork } from "../../api/machinery/work.js";
+import type { ContainerName, Datagrams, NetworkStack } from "../../containers/contract/index.js";
 import { SystemError } from "../errors.js";
-import type { ContainerName } from "./attempts.js";
 import { callCatching, catchListenerErrors } from "./catch-errors.js";
 import type { ContainerEffects } from "./checkpoint/container-effects.js";
 import { ContainerConnections } from "./connections.js";
 import type { ContainerFreezer } from "./freezer.js";
 import { isLoopback } from "./loopback.js";
-import type { Datagrams, NetworkStack } from "./network/stack.js";
 import { markServer, setOwner } from "./network/virtual-network.js";
 import type { KernelOptions } from "./options.js";
 import type { ProcessTable } from "./process-table.js";

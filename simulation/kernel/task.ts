@@ -1,9 +1,17 @@
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
 import { countWork } from "../../api/machinery/work.js";
+import {
+  type Attempt,
+  type ByteSink,
+  type CommandEvent,
+  type DeclaredUsage,
+  type OnAttempt,
+  SIGNALS,
+  type Signal,
+} from "../../containers/contract/index.js";
 import { OutOfMemory, ProcessEnded, SystemError, WriteError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
-import type { Attempt, CommandEvent, OnAttempt } from "./attempts.js";
 import { callCatching, markHandled } from "./catch-errors.js";
 import { ProcessCauses } from "./causes.js";
 import type { ProcessCheckpoint } from "./checkpoint/process-checkpoint.js";
@@ -12,14 +20,13 @@ import { describeLaunch } from "./checkpoint/saved-process.js";
 import type { DescribeSetting } from "./checkpoint/server-settings.js";
 import type { Child } from "./child.js";
 import { findExecutableOrStub } from "./find.js";
-import type { DeclaredUsage } from "./memory.js";
 import type { MemoryAccount } from "./memory-account.js";
 import { type Backlog, deliverThrough } from "./network/backlog.js";
 import type { InheritedContext, KernelOptions, TaskOwner } from "./options.js";
 import type { ContainerMachine, Process, ProcessStart, Program, ProgramInput, ProgramOutput } from "./program.js";
 import { SpinDetector } from "./scheduling/spinning.js";
-import { isFatalSignal, SIGNALS, type Signal } from "./signals.js";
-import type { ByteSink, Descriptor } from "./streams/descriptor.js";
+import { isFatalSignal } from "./signals.js";
+import type { Descriptor } from "./streams/descriptor.js";
 import type { Supervisor } from "./supervision/supervisor.js";
 import { ProcessTrace } from "./supervision/trace.js";
 import type { ContainerTimers } from "./timers.js";

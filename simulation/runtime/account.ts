@@ -1,5 +1,5 @@
 /** The user account of a container's programs. */
-import type { ContainerConfig } from "../container/index.js";
+import type { ContainerConfig } from "../../containers/contract/index.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { ProcessUser } from "../files/node.js";
 import { findMemberGroups, readUsers } from "../files/users.js";

@@ -1,6 +1,6 @@
 /** Decides whether the success of a container's command rests on a result that mockube does not know. Pure. */
 import { posix } from "node:path";
-import type { Assumption } from "../container/index.js";
+import type { Assumption } from "../../containers/contract/index.js";
 import { describeRequest, type Gap, type Supervisor } from "../kernel/supervision/supervisor.js";
 
 const SHELLS = ["sh", "ash", "bash", "dash"];

@@ -3,7 +3,13 @@
 import type { ImageReference } from "../../api/machinery/image-reference.js";
 import type { RandomStream } from "../../api/machinery/random-stream.js";
 import { resultOrError } from "../../api/machinery/unless-throws.js";
-import type { ContainerConfig, Containers } from "../container/index.js";
+import type {
+  ContainerConfig,
+  Containers,
+  NetworkStack,
+  OnDenied,
+  UnsavedData,
+} from "../../containers/contract/index.js";
 import { FileSystemSetUpError } from "../errors.js";
 import { type DiskGuards, Disks } from "../files/disks.js";
 import { emptyFolder } from "../files/empty-folder.js";
@@ -13,12 +19,10 @@ import { resetSharedFile, storeSharedFile } from "../files/shared-file.js";
 import { laptopImage } from "../images/catalogue/laptop.js";
 import { type Image, resolveCommand } from "../images/image.js";
 import { imageOf as ourImageOf } from "../images/index.js";
-import type { OnDenied } from "../kernel/attempts.js";
-import { DataSaves, type UnsavedData } from "../kernel/checkpoint/save-hooks.js";
+import { DataSaves } from "../kernel/checkpoint/save-hooks.js";
 import { Kernel } from "../kernel/kernel.js";
 import { MemoryPool } from "../kernel/memory.js";
 import type { VirtualNetworkOptions } from "../kernel/network/routes.js";
-import type { NetworkStack } from "../kernel/network/stack.js";
 import { VirtualNetwork } from "../kernel/network/virtual-network.js";
 import type { KernelClock } from "../kernel/options.js";
 import { PidNamespaces } from "../kernel/pids.js";
@@ -30,6 +34,7 @@ import { isInternetHost } from "../kernel/supervision/knowledge.js";
 import { createUserImageLookup } from "../modules/index.js";
 import { RealTimeMeter } from "../modules/real-time.js";
 import type { Programs } from "../modules/types.js";
+import type {} from "./contract-types.js";
 import { classifyCommand, isNoOp } from "./idle/classify.js";
 import { createRootFileSystem, lookUpFolder } from "./root.js";
 import { startContainer } from "./start.js";

@@ -4,7 +4,7 @@
  * replaces it: a process that only idles, or exits at once if the container is expected to end.
  */
 
-import type { ContainerConfig, ContainerProcesses, SavedCommand, StandInImage } from "../container/index.js";
+import type { ContainerConfig, Signal, StandInImage } from "../../containers/contract/index.js";
 import { SystemError, tryCall } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import { answerOtherPorts, createPlaceholder, unsimulatedProgram } from "../images/base/stand-ins.js";
@@ -14,13 +14,13 @@ import { findExecutable } from "../kernel/find.js";
 import type { Kernel } from "../kernel/kernel.js";
 import type { RootProcessState } from "../kernel/options.js";
 import type { Program } from "../kernel/program.js";
-import type { Signal } from "../kernel/signals.js";
 import { ContainerKnowledge } from "../kernel/supervision/knowledge.js";
 import { type Gap, Supervisor } from "../kernel/supervision/supervisor.js";
 import type { Task } from "../kernel/task.js";
 import { runWrappedCommand } from "../kernel/wrappers.js";
 import { writeAndReturn } from "../lib/io/write.js";
 import { findAssumptions } from "./assumption.js";
+import type { ContainerProcesses, SavedCommand } from "./continuation/processes.js";
 import { ProcessRestorer } from "./continuation/restore.js";
 
 const MAX_SAVED_GAPS = 100;

@@ -1,8 +1,8 @@
 import type { Writable } from "node:stream";
 import { countWork } from "../../api/machinery/work.js";
+import type { ByteSink } from "../../containers/contract/index.js";
 import type { KernelClock } from "../kernel/options.js";
 import { STEP_COSTS } from "../kernel/scheduling/work-budget.js";
-import type { ByteSink } from "../kernel/streams/descriptor.js";
 import { toByteSink } from "../kernel/streams/node-streams.js";
 
 /** An attached client that does not read its output for this long is disconnected. */

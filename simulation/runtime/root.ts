@@ -1,8 +1,8 @@
 /** Builds a container's file system from its image, a writable layer and its mounts. */
 
 import { type ImageReference, toReference } from "../../api/machinery/image-reference.js";
+import type { ContainerConfig, FileSystemConfig } from "../../containers/contract/index.js";
 import { createNvidiaSmi } from "../commands/system/nvidia.js";
-import type { ContainerConfig, FileSystemConfig } from "../container/index.js";
 import { withSetUpError } from "../errors.js";
 import { cgroupVolume } from "../files/cgroup.js";
 import { devVolume } from "../files/dev.js";

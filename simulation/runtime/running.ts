@@ -19,7 +19,7 @@ import {
   type Signal,
   type SimulatedContainer,
   type WindowSize,
-} from "../container/index.js";
+} from "../../containers/contract/index.js";
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FileQuota } from "../files/quota.js";

@@ -1,5 +1,5 @@
 import type { ImageReference } from "../../api/machinery/image-reference.js";
-import { type ContainerConfig, LOWEST_PORT_SYSCTL, type RunningContainer } from "../container/index.js";
+import { type ContainerConfig, LOWEST_PORT_SYSCTL, type RunningContainer } from "../../containers/contract/index.js";
 import { computeCapabilities, includesCapability } from "../files/capabilities.js";
 import { resolveHostPath } from "../files/mounts.js";
 import type { FileOwner } from "../files/node.js";

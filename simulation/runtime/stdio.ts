@@ -1,8 +1,7 @@
 /** Connects a process's standard streams to a client or terminal. */
-import type { ProcessStreams, WindowSize } from "../container/index.js";
+import type { ByteSink, ProcessStreams, WindowSize } from "../../containers/contract/index.js";
 import type { Kernel } from "../kernel/kernel.js";
 import {
-  type ByteSink,
   type ByteSource,
   DEV_NULL,
   type Descriptor,

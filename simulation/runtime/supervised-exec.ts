@@ -1,4 +1,4 @@
-import type { OnSkipped } from "../container/index.js";
+import type { OnSkipped } from "../../containers/contract/index.js";
 import { SystemError } from "../errors.js";
 import { findExecutable } from "../kernel/find.js";
 import type { Kernel } from "../kernel/kernel.js";

@@ -1,4 +1,4 @@
-import type { ContainerConfig, RunningContainer } from "../container/index.js";
+import type { ContainerConfig, RunningContainer } from "../../containers/contract/index.js";
 import type { ClusterActivity } from "../kernel/scheduling/cluster-activity.js";
 import { ContainerWork } from "../kernel/scheduling/work.js";
 import { RESUME_BUDGET, type WorkBudget } from "../kernel/scheduling/work-budget.js";

@@ -1,5 +1,5 @@
 /** Predicts from the image and the container's settings whether its server can write the paths that it needs. */
-import type { WriteRestriction } from "../container/index.js";
+import type { WriteRestriction } from "../../containers/contract/index.js";
 import { memoryVolume } from "../files/memory.js";
 import { ROOT_USER } from "../files/mounts.js";
 import { FileTree } from "../files/tree.js";

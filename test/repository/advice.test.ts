@@ -101,7 +101,7 @@ const NO_ADVICE = [
   "labs/engine/buttons.ts",
   "runtimes/common/volumes.ts",
   "runtimes/local/version.ts",
-  "simulation/container/config.ts",
+  "containers/contract/config.ts",
   "storage/sqlite/file.ts",
   "storage/sqlite/seal.ts",
   "testing/load/source.ts",

@@ -117,7 +117,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "controllers/external/index.ts": '"mockube"',
     "diagnosis/symptoms/harmless.ts": "kubectl create",
     "runtimes/local/version.ts": "mockube $, mockube $",
-    "simulation/container/config.ts": "mockube run",
+    "containers/contract/config.ts": "mockube run",
     "storage/sqlite/seal.ts": "mockube $",
     "testing/process/launcher-scripts.ts": "mockube $, mockube $, mockube $",
     "ui/markdown/inline-code.tsx": "mockube help",

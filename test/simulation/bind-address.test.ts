@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Containers } from "../../simulation/container/index.js";
+import type { Containers } from "../../containers/contract/index.js";
 import { VirtualNetwork } from "../../simulation/kernel/network/virtual-network.js";
 import { cluster, execute } from "./containers.js";
 import { databases } from "./servers/sql/servers.js";

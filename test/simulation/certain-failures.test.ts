@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Mount } from "../../simulation/container/index.js";
+import type { Mount } from "../../containers/contract/index.js";
 import { type ContainerSettings, cluster } from "./containers.js";
 
 type Settings = ContainerSettings & { readonly hasVolume?: boolean };

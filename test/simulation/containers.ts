@@ -4,7 +4,7 @@ import { request } from "node:http";
 import { PassThrough } from "node:stream";
 import { toReference } from "../../api/machinery/image-reference.js";
 import { manualClock } from "../../client/clock/clock.js";
-import type { ContainerConfig, RunningContainer } from "../../simulation/container/index.js";
+import type { ContainerConfig, RunningContainer } from "../../containers/contract/index.js";
 import { createContainers } from "../../simulation/runtime/index.js";
 import { readBuffered } from "../support/streams.js";
 import { collector } from "./boot.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { NetworkAddress } from "../../simulation/kernel/attempts.js";
+import type { NetworkAddress } from "../../containers/contract/index.js";
 import type { VirtualNetworkOptions } from "../../simulation/kernel/network/routes.js";
 import { VirtualNetwork } from "../../simulation/kernel/network/virtual-network.js";
 import { cluster, execute } from "./containers.js";

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, inject } from "vitest";
-import type { FolderSource, Mount } from "../../simulation/container/index.js";
+import type { FolderSource, Mount } from "../../containers/contract/index.js";
 import { Disks } from "../../simulation/files/disks.js";
 import { type FolderEntry, folder } from "../../simulation/files/layer.js";
 import { memoryVolume } from "../../simulation/files/memory.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Mount, VolumeFile, VolumeSource } from "../../simulation/container/index.js";
+import type { Mount, VolumeFile, VolumeSource } from "../../containers/contract/index.js";
 import { Disks } from "../../simulation/files/disks.js";
 import { file, folder, link } from "../../simulation/files/layer.js";
 import { at, mounted, scratch, text } from "./files-mounted.js";

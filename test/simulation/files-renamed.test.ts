@@ -1,7 +1,7 @@
 /** One container mounts a subdirectory of a volume, while another mounts all of it and renames directories. */
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { Mount } from "../../simulation/container/index.js";
+import type { Mount } from "../../containers/contract/index.js";
 import { Disks } from "../../simulation/files/disks.js";
 import type { FileTreeView } from "../../simulation/files/view.js";
 import { machine, mounted, TIME, text } from "./files-mounted.js";

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { RunningContainer } from "../../simulation/container/index.js";
+import type { RunningContainer } from "../../containers/contract/index.js";
 import { Disks } from "../../simulation/files/disks.js";
 import { ChangeStore } from "../../simulation/files/saved/store.js";
 import { cluster, execute } from "./containers.js";

@@ -1,7 +1,7 @@
 /** The messages were recorded from the real programs on a small tmpfs, apart from those of MySQL. */
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Attempt, ContainerConfig } from "../../simulation/container/index.js";
+import type { Attempt, ContainerConfig } from "../../containers/contract/index.js";
 import { execute } from "./containers.js";
 import { databases } from "./servers/sql/servers.js";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { FolderSource, InitialFile, Mount } from "../../simulation/container/index.js";
+import type { FolderSource, InitialFile, Mount } from "../../containers/contract/index.js";
 import { cluster, execute } from "./containers.js";
 
 let state: string;

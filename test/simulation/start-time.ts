@@ -1,4 +1,4 @@
-import type { ProgramActivity } from "../../simulation/container/index.js";
+import type { ProgramActivity } from "../../containers/contract/index.js";
 
 /** A `ProgramActivity` without the details of an idle program, which is "waits". */
 export type StartTime = "none" | "acts" | "waits";

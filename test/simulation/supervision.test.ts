@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Mount, RunningContainer } from "../../simulation/container/index.js";
+import type { Mount, RunningContainer } from "../../containers/contract/index.js";
 import { type ContainerSettings, cluster, execute } from "./containers.js";
 
 const UNKNOWN = "example.com/shop:2";

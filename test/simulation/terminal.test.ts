@@ -1,6 +1,6 @@
 import { PassThrough, Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import type { ProcessSession, ProcessStreams, RunningContainer, WindowSize } from "../../simulation/container/index.js";
+import type { ProcessSession, ProcessStreams, RunningContainer, WindowSize } from "../../containers/contract/index.js";
 import { readBuffered } from "../support/streams.js";
 import { cluster } from "./containers.js";
 

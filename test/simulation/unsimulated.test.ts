@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Mount } from "../../simulation/container/index.js";
+import type { Mount } from "../../containers/contract/index.js";
 import { cluster, execute } from "./containers.js";
 
 const NOT_SIMULATED = "not simulated by mockube";

@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
-import type { NetworkAddress } from "../../simulation/kernel/attempts.js";
+import type { NetworkAddress } from "../../containers/contract/index.js";
 import type { SocketPeer } from "../../simulation/kernel/network/routes.js";
 import { VirtualNetwork } from "../../simulation/kernel/network/virtual-network.js";
 import { server } from "./commands/names.js";

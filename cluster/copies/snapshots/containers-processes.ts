@@ -2,7 +2,7 @@
  * The processes in a snapshot's `containers.bin`, and the progress of their programs. The rules of `containers-format.ts`
  * apply. `test/cluster/released/stored-fields.ts` fails to compile if a live type differs from these.
  */
-import type { Signal } from "../../../simulation/container/index.js";
+import type { Signal } from "../../../containers/contract/index.js";
 
 export type StoredUser = { uid: number; gid: number; groups: readonly number[] };
 export type StoredChild = { pid: number; status: number | undefined; endedBy: Signal | undefined };

@@ -9,7 +9,7 @@ import type { EndpointSlice } from "../../../api/kinds/schema/api/discovery.v1.j
 import type { IngressServiceBackend } from "../../../api/kinds/schema/api/networking.v1.js";
 import { ENDPOINT_SLICES, SERVICES } from "../../../client/api.js";
 import type { Informers } from "../../../client/client.js";
-import type { NetworkAddress } from "../../../simulation/kernel/attempts.js";
+import type { NetworkAddress } from "../../../containers/contract/index.js";
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 const BY_SERVICE = "reverse-proxy/service";

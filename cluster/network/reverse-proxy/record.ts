@@ -1,7 +1,8 @@
 /** Tells the diagnosis what has become of a proxy's request. */
 import type { IncomingMessage } from "node:http";
+import type { NetworkRefusal } from "../../../containers/contract/index.js";
 import type { ProxyRequestFailure } from "../../../diagnosis/records/proxy-record.js";
-import { ConnectError, type NetworkRefusal } from "../../../simulation/kernel/attempts.js";
+import { ConnectError } from "../../../simulation/kernel/network/connect-error.js";
 import type { ServiceBackend } from "./endpoints.js";
 
 export const requestKey = ({ method, headers, url = "" }: IncomingMessage): string =>

@@ -4,12 +4,12 @@ import { type Duplex, finished } from "node:stream";
 import { describeInvalidHeader } from "../../../api/http/headers.js";
 import { flushHead, writeResponseHead } from "../../../api/http/outgoing.js";
 import { errorMessage } from "../../../client/errors.js";
+import type { NetworkAddress } from "../../../containers/contract/index.js";
 import { sendProxyRequest } from "../../../server/proxy/exchange.js";
 import { type ProxyHeaders, parseRawHeaders, removeHopByHop } from "../../../server/proxy/headers.js";
 import { pipeConnections } from "../../../server/proxy/upgrade.js";
 import { hasBodyHeaders } from "../../../server/transport/receive-body.js";
 import { getUpgradeConnection, type UpgradeConnection } from "../../../server/transport/upgrade.js";
-import type { NetworkAddress } from "../../../simulation/kernel/attempts.js";
 
 interface RelayedRequest {
   /** The path and query for the backend. */

@@ -1,6 +1,6 @@
 /** Decides whether a container's program can be deferred without a difference that a user could see. */
 import type { PodSpec } from "../../../api/kinds/schema/api/core.v1.js";
-import type { CommandContext, Containers, IdleProgram, ProgramActivity } from "../../../simulation/container/index.js";
+import type { CommandContext, Containers, IdleProgram, ProgramActivity } from "../../../containers/contract/index.js";
 import type { LaunchConfig } from "../../launch-config/pod-environment.js";
 import { resolveImage } from "../../pod/identity.js";
 import type { ContainerSpec } from "../../pod/spec.js";

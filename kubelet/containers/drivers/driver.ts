@@ -10,7 +10,7 @@ import type {
   RunningContainer,
   ShutdownTerms,
   SimulatedContainer,
-} from "../../../simulation/container/index.js";
+} from "../../../containers/contract/index.js";
 import { isForeignVolume, secretsMountedAt } from "../../launch-config/foreign-volumes.js";
 import type { LaunchConfig } from "../../launch-config/pod-environment.js";
 import type { RuntimeHelper } from "../../launch-config/runtime-helper.js";

@@ -6,7 +6,7 @@ import type {
   RunningContainer,
   Signal,
   SimulatedContainer,
-} from "../../../simulation/container/index.js";
+} from "../../../containers/contract/index.js";
 
 /** A simulated container whose main process is a local program. Commands and freezes go to that process, if it has a control. */
 export class LocalContainer implements RunningContainer {

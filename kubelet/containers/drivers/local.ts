@@ -4,7 +4,7 @@ import {
   type RunningContainer,
   type ShutdownTerms,
   type StandIn,
-} from "../../../simulation/container/index.js";
+} from "../../../containers/contract/index.js";
 import type { FirstStart } from "../../pod/first-start.js";
 import type { DriverTarget } from "./driver.js";
 import { LocalContainer } from "./local-container.js";

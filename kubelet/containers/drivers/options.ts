@@ -2,7 +2,7 @@
 
 import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../../client/api.js";
-import type { Containers, StandIn, UnsavedData } from "../../../simulation/container/index.js";
+import type { Containers, StandIn, UnsavedData } from "../../../containers/contract/index.js";
 import type { ChangeFolders } from "../../folders/change-folders.js";
 import type { ContainerLogs } from "../../logs/index.js";
 import type { ContainerMode } from "../../placeholder/annotations.js";

@@ -1,4 +1,4 @@
-import type { ContainerConfig, ContainerProcess } from "../../../simulation/container/index.js";
+import type { ContainerConfig, ContainerProcess } from "../../../containers/contract/index.js";
 import { creationFailedEvent } from "../../pod/events.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../../pod/real-time.js";
 import { START_ERROR, START_ERROR_EXIT_CODE } from "../../pod/runtime-errors.js";

@@ -1,5 +1,5 @@
 import type { Pod } from "../../../client/api.js";
-import type { ContainerConfig, RunningContainer, ShutdownTerms } from "../../../simulation/container/index.js";
+import type { ContainerConfig, RunningContainer, ShutdownTerms } from "../../../containers/contract/index.js";
 import type { FirstStart } from "../../pod/first-start.js";
 import type { CompletedInit, RealContainer, RealRun, RealRuntime } from "../../pod/real-runtime.js";
 import type { ContainerRecord } from "../../pod/records.js";

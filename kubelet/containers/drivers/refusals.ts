@@ -8,7 +8,7 @@ import type {
   CommandEvent,
   Containers,
   NetworkAttempt,
-} from "../../../simulation/container/index.js";
+} from "../../../containers/contract/index.js";
 import { resolveImage } from "../../pod/identity.js";
 import { type ContainerRecord, isRunning, type PodRecord } from "../../pod/records.js";
 import type { ObservedRun, RefusalEntry, RefusalHistory } from "../../pod/refusals.js";

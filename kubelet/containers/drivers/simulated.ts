@@ -8,7 +8,7 @@ import type {
   IdleProgram,
   ProgramActivity,
   RunningContainer,
-} from "../../../simulation/container/index.js";
+} from "../../../containers/contract/index.js";
 import { stopSignalOf } from "../../launch-config/stop-signal.js";
 import { FOREVER } from "../../pod/prediction.js";
 import type { ContainerRecord } from "../../pod/records.js";

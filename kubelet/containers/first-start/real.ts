@@ -1,7 +1,7 @@
 /** The first start of a real image or a local program. It is over once the container is ready and listens. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
-import type { ObservedProcess } from "../../../simulation/container/index.js";
+import type { ObservedProcess } from "../../../containers/contract/index.js";
 import type { FirstStartSign, FirstStartWatch, WaitTerms } from "../../pod/first-start.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../../pod/real-time.js";
 

@@ -1,7 +1,7 @@
 /** The first start of a simulated database. Its limits count steps and sleep, so a slow machine cuts no script. */
 import { BUDGETS, inSteps } from "../../../api/machinery/budgets.js";
 import type { ActivityTracker, Clock } from "../../../client/component/types.js";
-import type { InitScripts } from "../../../simulation/container/index.js";
+import type { InitScripts } from "../../../containers/contract/index.js";
 import type { FirstStartSign, FirstStartWatch, WaitTerms } from "../../pod/first-start.js";
 import type { ContainerProgram } from "../../pod/program.js";
 

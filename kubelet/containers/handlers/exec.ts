@@ -1,6 +1,6 @@
 /** Runs commands in a container for probes and hooks. */
 import { Writable } from "node:stream";
-import type { ContainerCommand, OnSkipped } from "../../../simulation/container/index.js";
+import type { ContainerCommand, OnSkipped } from "../../../containers/contract/index.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../../pod/real-time.js";
 import { RuntimeExecError } from "../../pod/runtime-errors.js";
 import type { HandlerTarget } from "./target.js";

@@ -1,6 +1,6 @@
 import type { Pod } from "../../../client/api.js";
 import type { ActivityTracker, Clock } from "../../../client/component/types.js";
-import type { Containers, OnAttempt, OnSkipped, RunningContainer } from "../../../simulation/container/index.js";
+import type { Containers, OnAttempt, OnSkipped, RunningContainer } from "../../../containers/contract/index.js";
 import type { SkippedCommands } from "../../logs/skipped.js";
 import type { ContainerRecord, PodRecord } from "../../pod/records.js";
 

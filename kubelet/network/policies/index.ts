@@ -21,7 +21,7 @@ import { NAMESPACES, NETWORK_POLICIES, type Pod } from "../../../client/api.js";
 import type { Informer, Informers } from "../../../client/client.js";
 import type { DecisionJournal } from "../../../client/explanations/journal.js";
 import type { BlockedConnection } from "../../../client/explanations/refusals.js";
-import type { OnDenied, Place } from "../../../simulation/container/index.js";
+import type { NetworkAddress, OnDenied } from "../../../containers/contract/index.js";
 import { type AddressIndex, internalAddress } from "../address-owners.js";
 
 export interface Policies {
@@ -29,7 +29,13 @@ export interface Policies {
    * Whether the policies allow a connection. Also remembers a blocked connection. `snatAddress` is the source address
    * after SNAT, if it differs.
    */
-  allows(from: string, to: Place, protocol: PolicyProtocol, snatAddress?: string, onDenied?: OnDenied): boolean;
+  allows(
+    from: string,
+    to: NetworkAddress,
+    protocol: PolicyProtocol,
+    snatAddress?: string,
+    onDenied?: OnDenied,
+  ): boolean;
   stop(): void;
 }
 

@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
 import { createLimiter, type Limiter } from "../../../client/helpers/limiter.js";
-import type { ProcessSample } from "../../../simulation/container/index.js";
+import type { ProcessSample } from "../../../containers/contract/index.js";
 import {
   continueProcesses,
   hasBusyThread,

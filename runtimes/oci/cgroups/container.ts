@@ -1,8 +1,8 @@
 /** The cgroup of one run of a container. */
 import { existsSync } from "node:fs";
 import path from "node:path";
+import type { Limits } from "../../../containers/contract/index.js";
 import type { ComputeUsage } from "../../../kubelet/metrics/usage.js";
-import type { Limits } from "../../../simulation/container/index.js";
 import {
   CGROUP_ROOT,
   createParentCgroup,

@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Logger } from "../../../client/component/types.js";
+import type { Limits } from "../../../containers/contract/index.js";
 import { readHead } from "../../../host/files/read-head.js";
-import type { Limits } from "../../../simulation/container/index.js";
 import { sharesToWeight } from "../../../simulation/files/cgroup.js";
 import { runCommand } from "../../common/commands.js";
 import REMOVE_CGROUP from "./remove-cgroup.sh" with { type: "text" };

@@ -13,11 +13,10 @@ import { isIPv4, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Pod } from "../../../client/api.js";
+import type { NetworkAddress, NetworkStack, OnAttempt } from "../../../containers/contract/index.js";
 import type { Frontend } from "../../../kubelet/kube-proxy/index.js";
 import { waitAtMost } from "../../../kubelet/pod/real-time.js";
-import type { OnAttempt, Place } from "../../../simulation/container/index.js";
 import { isLoopback } from "../../../simulation/kernel/loopback.js";
-import type { NetworkStack } from "../../../simulation/kernel/network/stack.js";
 import { pipeBothWays } from "../../common/pipe.js";
 import { connectToLoopback, ForwardedPorts, GATEWAY_ADDRESS } from "../../common/pod-link.js";
 import { recordConnection } from "../../common/record-connection.js";
@@ -62,7 +61,7 @@ interface RelayOptions {
    * The socket broker in the pod's namespace. Its helper process starts only for traffic on the pod's loopback address.
    */
   readonly podBroker: SocketBroker;
-  signal(signal: RouterSignal, client: Place): Promise<void>;
+  signal(signal: RouterSignal, client: NetworkAddress): Promise<void>;
   whenRulesSettled(): Promise<void>;
   unplug(): Promise<unknown>;
 }
@@ -168,7 +167,7 @@ export class PodAttachment {
       );
   }
 
-  async onSyn(client: Place, server: Place): Promise<void> {
+  async onSyn(client: NetworkAddress, server: NetworkAddress): Promise<void> {
     const key = `${client.port} ${server.address} ${server.port}`;
     if (this.pendingSyns.has(key)) return;
     this.pendingSyns.add(key);
@@ -183,7 +182,7 @@ export class PodAttachment {
    * Whether a client is still connecting. It may have given up while mockube was busy. Reports that arrive together
    * share one read of the pod's socket table.
    */
-  private async isWaiting({ port }: Place): Promise<boolean> {
+  private async isWaiting({ port }: NetworkAddress): Promise<boolean> {
     this.connectingPorts ??= nextTurn().then(() => {
       this.connectingPorts = undefined;
       return readPorts(this.owner.holderPid, "connecting");
@@ -191,7 +190,7 @@ export class PodAttachment {
     return (await this.connectingPorts).includes(port);
   }
 
-  private async answer(client: Place, server: Place): Promise<void> {
+  private async answer(client: NetworkAddress, server: NetworkAddress): Promise<void> {
     const { routerBroker, signal } = this.options;
     const backwards = [client.port, client.address, server.address, server.port] as const;
     const upstream = await this.dial(server);
@@ -206,7 +205,7 @@ export class PodAttachment {
     else upstream.destroy();
   }
 
-  private async dial({ address: dialled, port }: Place): Promise<Duplex | NodeJS.ErrnoException> {
+  private async dial({ address: dialled, port }: NetworkAddress): Promise<Duplex | NodeJS.ErrnoException> {
     const { address: own, setNodePorts } = this.owner;
     const address = setNodePorts ? fromAlias(dialled, own) : dialled;
     // With an outdated rule, the connection would loop between the node's loopback and the relay.

@@ -1,7 +1,7 @@
 /** Turns the kernel's reports into the evidence that the simulated network records for `mockube why`. */
 
+import type { NetworkAttempt } from "../../../containers/contract/index.js";
 import type { Frontend } from "../../../kubelet/kube-proxy/index.js";
-import type { NetworkAttempt } from "../../../simulation/kernel/attempts.js";
 import type { PacketReport } from "./reports.js";
 import type { ClusterRouting } from "./state.js";
 

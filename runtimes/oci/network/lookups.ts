@@ -8,7 +8,7 @@
 import { readMessage } from "../../../api/dns-wire/read.js";
 import { FLAG, TYPE } from "../../../api/dns-wire/records.js";
 import { BoundedMap } from "../../../api/machinery/bounded-map.js";
-import type { NetworkAttempt, NetworkRefusal, OnDenied } from "../../../simulation/kernel/attempts.js";
+import type { NetworkAttempt, NetworkRefusal, OnDenied } from "../../../containers/contract/index.js";
 import { toLookupRefusal } from "../../../simulation/lib/dns/resolver.js";
 import { type DnsFailure, failureOf, isOutage } from "../../../simulation/lib/dns/search.js";
 

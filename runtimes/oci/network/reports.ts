@@ -1,14 +1,14 @@
 /** Parses what `nft monitor trace` prints for the `report_` chains of `table.ts`. nft has no JSON output for traces. */
-import type { Place, Protocol } from "../../../simulation/container/index.js";
+import type { NetworkAddress, TransportProtocol } from "../../../containers/contract/index.js";
 import type { Outcome } from "./table.js";
 
 export interface PacketReport {
   /** `relay` is a SYN or a datagram for mockube. The other kinds tell what the kernel has done with a connection. */
   readonly kind: "relay" | Outcome;
-  readonly protocol: Protocol;
-  readonly client: Place;
+  readonly protocol: TransportProtocol;
+  readonly client: NetworkAddress;
   /** For an outcome, this is the endpoint, and `mark` identifies the frontend that was dialled. */
-  readonly server: Place;
+  readonly server: NetworkAddress;
   readonly mark: number;
 }
 

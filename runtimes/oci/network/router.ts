@@ -3,9 +3,8 @@
 import type { Socket as DatagramSocket } from "node:dgram";
 import { PODS, type Pod } from "../../../client/api.js";
 import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
+import type { NetworkAddress, RelayedUdp } from "../../../containers/contract/index.js";
 import type { Frontend } from "../../../kubelet/kube-proxy/index.js";
-import type { Place } from "../../../simulation/container/index.js";
-import type { RelayedUdp } from "../../../simulation/kernel/network/datagrams.js";
 import LINK_POD from "../../common/link-pod.sh" with { type: "text" };
 import type { NamespaceFiles } from "../../common/namespace-files.js";
 import { BROKER_IDLE_MS, DNS_PORT, GATEWAY_ADDRESS } from "../../common/pod-link.js";
@@ -146,7 +145,7 @@ export class PodRouter {
     await Promise.all(opening);
   }
 
-  private signal(signal: RouterSignal, { address, port }: Place): Promise<void> {
+  private signal(signal: RouterSignal, { address, port }: NetworkAddress): Promise<void> {
     return new Promise((resolve, reject) => {
       const socket = this.signalSockets.get(signal);
       if (!socket) return resolve();
@@ -164,7 +163,7 @@ export class PodRouter {
   private readState(): RouterState {
     const informers = this.context.informers();
     const pods = informers.informer(PODS);
-    const nameServers: Place[] = [];
+    const nameServers: NetworkAddress[] = [];
     for (const link of this.links.values()) {
       for (const address of link.attachment.nameServers) nameServers.push({ address, port: DNS_PORT });
       if (!link.pod) continue;
@@ -193,7 +192,7 @@ export class PodRouter {
     else if (server.address !== GATEWAY_ADDRESS) void this.udpSockets.open(server);
   }
 
-  private async onDatagram(bytes: Buffer, from: Place, to: Place): Promise<void> {
+  private async onDatagram(bytes: Buffer, from: NetworkAddress, to: NetworkAddress): Promise<void> {
     // As for a simulated pod, the cluster's DNS stands in for a name server that is not a pod.
     const attachment = this.links.get(from.address)?.attachment;
     const isQuery = attachment && to.port === DNS_PORT && attachment.nameServers.includes(to.address);

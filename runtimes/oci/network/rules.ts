@@ -7,8 +7,8 @@
  */
 import { createHash } from "node:crypto";
 import type { Allowance } from "../../../api/kinds/networking/networkpolicy/connections.js";
+import type { NetworkAddress } from "../../../containers/contract/index.js";
 import type { Frontend } from "../../../kubelet/kube-proxy/index.js";
-import type { Place } from "../../../simulation/container/index.js";
 import { frontendKey, type KernelRoute, type RoutedFrontend, type RoutedPod, type RouterState } from "./state.js";
 import { FORWARD, ROOT_CHAINS, type RootChain, TABLE } from "./table.js";
 
@@ -34,7 +34,7 @@ type VerdictEntry = readonly [key: string, verdict: string];
 
 const digest = (text: string): Buffer => createHash("sha256").update(text).digest();
 const nameAfter = (prefix: string, content: string): string => `${prefix}_${digest(content).toString("hex", 0, 8)}`;
-const placeText = ({ address, port }: Place): string => `${address}:${port}`;
+const placeText = ({ address, port }: NetworkAddress): string => `${address}:${port}`;
 const setOf = (elements: readonly (string | number)[]): string => `{ ${elements.join(", ")} }`;
 const snatMark = (address: string): number => address.split(".").reduce((mark, byte) => mark * 256 + Number(byte), 0);
 
@@ -55,7 +55,7 @@ class RuleObjects {
   }
 
   /** Declares the set of clients whose session affinity binds them to this endpoint. */
-  sessions({ key, seconds }: NonNullable<KernelRoute["affinity"]>, endpoint: Place): string {
+  sessions({ key, seconds }: NonNullable<KernelRoute["affinity"]>, endpoint: NetworkAddress): string {
     const name = nameAfter("sessions", `${key} ${seconds} ${placeText(endpoint)}`);
     this.byName.set(name, {
       create: [`add set ${TABLE} ${name} { type ipv4_addr; flags dynamic, timeout; timeout ${seconds}s; }`],

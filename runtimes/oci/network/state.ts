@@ -19,11 +19,11 @@ import {
   SERVICES,
 } from "../../../client/api.js";
 import { CHANGES_ONLY, type Informer, type Informers } from "../../../client/client.js";
+import type { NetworkAddress, PathFaults } from "../../../containers/contract/index.js";
 import type { Frontend, RoutePlan, ServiceProxy } from "../../../kubelet/kube-proxy/index.js";
 import { createAddressIndex, nodeIPs, ownedPodIPs } from "../../../kubelet/network/address-owners.js";
 import { type Policies, toPolicyPod } from "../../../kubelet/network/policies/index.js";
 import { KUBELET_PORT } from "../../../kubelet/node/status.js";
-import type { PathFaults, Place } from "../../../simulation/container/index.js";
 import type { ContainersOptions } from "../../../simulation/runtime/index.js";
 import { LOOPBACK_ADDRESS, toAlias } from "./node-ports.js";
 
@@ -75,7 +75,7 @@ export interface RouterState {
   /** For each linked node, the ports at its own addresses that mockube serves. */
   readonly nodePorts?: ReadonlyMap<string, readonly Frontend[]>;
   /** The UDP ports of Services and containers. */
-  readonly udpPorts: readonly Place[];
+  readonly udpPorts: readonly NetworkAddress[];
 }
 
 export const frontendKey = ({ protocol, address, port }: Frontend): string => `${protocol} ${address} ${port}`;
@@ -138,7 +138,7 @@ function readRoutes(
   pods: ReadonlyMap<string, RoutedPod>,
 ): KernelRoute[] {
   const { protocol } = frontend;
-  const isReal = ({ address, port }: Place): boolean =>
+  const isReal = ({ address, port }: NetworkAddress): boolean =>
     pods.get(address)?.realPorts?.some((real) => real.port === port && real.protocol === protocol) ?? pods.has(address);
   const routes: { plan: RoutePlan; clients: string[] }[] = [];
   for (const clients of groups) {

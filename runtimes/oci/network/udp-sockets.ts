@@ -6,7 +6,7 @@
 
 import type { Socket } from "node:dgram";
 import { isIPv4 } from "node:net";
-import type { Place } from "../../../simulation/container/index.js";
+import type { NetworkAddress } from "../../../containers/contract/index.js";
 import { isLoopback } from "../../../simulation/kernel/loopback.js";
 import type { SocketBroker } from "../../common/socket-broker.js";
 import { fromAlias, toAlias } from "./node-ports.js";
@@ -17,8 +17,8 @@ import { fromAlias, toAlias } from "./node-ports.js";
  */
 const MAX_SOCKETS = 512;
 
-const keyOf = ({ address, port }: Place): string => `${address}:${port}`;
-const isBindable = ({ address, port }: Place): boolean =>
+const keyOf = ({ address, port }: NetworkAddress): string => `${address}:${port}`;
+const isBindable = ({ address, port }: NetworkAddress): boolean =>
   isIPv4(address) && !isLoopback(address) && address !== "0.0.0.0" && port > 0;
 
 export class UdpSockets {
@@ -29,12 +29,12 @@ export class UdpSockets {
 
   constructor(
     private readonly broker: SocketBroker,
-    private readonly onMessage: (bytes: Buffer, from: Place, to: Place) => void,
+    private readonly onMessage: (bytes: Buffer, from: NetworkAddress, to: NetworkAddress) => void,
     private readonly onError: (error: Error) => void,
   ) {}
 
   /** Opens these ports, and keeps them open. If there are too many, the first ports in the list are kept. */
-  setKnown(ports: readonly Place[]): void {
+  setKnown(ports: readonly NetworkAddress[]): void {
     const kept = [...new Map(ports.map((port) => [keyOf(port), port]))].slice(0, MAX_SOCKETS);
     this.known = new Set(kept.map(([key]) => key));
     for (const [, port] of kept) void this.open(port);
@@ -45,7 +45,7 @@ export class UdpSockets {
   }
 
   /** Opens a socket. Resolves to undefined after a failure. The next use tries again. */
-  async open(local: Place): Promise<Socket | undefined> {
+  async open(local: NetworkAddress): Promise<Socket | undefined> {
     if (this.isClosed || !isBindable(local)) return undefined;
     const key = keyOf(local);
     const socket = this.sockets.get(key) ?? this.bind(local);
@@ -58,7 +58,7 @@ export class UdpSockets {
     return socket;
   }
 
-  private async bind(local: Place): Promise<Socket | undefined> {
+  private async bind(local: NetworkAddress): Promise<Socket | undefined> {
     try {
       const socket = await this.broker.bindUdp(local.port, local.address);
       socket.on("message", (bytes, { address, port }) => {
@@ -73,7 +73,7 @@ export class UdpSockets {
     }
   }
 
-  async send(bytes: Uint8Array, from: Place, to: Place): Promise<void> {
+  async send(bytes: Uint8Array, from: NetworkAddress, to: NetworkAddress): Promise<void> {
     const socket = await this.open({ ...from, address: toAlias(from.address, to.address) });
     try {
       socket?.send(bytes, to.port, to.address);

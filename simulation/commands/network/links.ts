@@ -1,6 +1,7 @@
 /** `ip link` for the network interfaces that a program adds itself. No traffic goes through them. */
+
+import type { NetworkLink } from "../../../containers/contract/index.js";
 import { checkCapability } from "../../kernel/capabilities.js";
-import type { NetworkLink } from "../../kernel/network/stack.js";
 import type { Process } from "../../kernel/program.js";
 
 /** The flags and state that the kernel reports for each link type, when down and when up. */

@@ -1,6 +1,6 @@
 /** `netstat`: lists the pod's listening ports. Source: busybox networking/netstat.c. */
 
-import type { NetworkAddress } from "../../kernel/attempts.js";
+import type { NetworkAddress } from "../../../containers/contract/index.js";
 import { ANY_ADDRESS } from "../../kernel/network/virtual-network.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { printingProgram } from "../../lib/command-line/complain.js";

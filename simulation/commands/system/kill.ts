@@ -1,8 +1,8 @@
 /** `kill`, `killall` and `pidof`. */
 
+import { parseSignal, SIGNALS, type Signal } from "../../../containers/contract/index.js";
 import type { ProcessInfo } from "../../files/process-info.js";
 import type { Process, Program } from "../../kernel/program.js";
-import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
 import { printError } from "../../lib/command-line/complain.js";
 import { UsageError } from "../../lib/command-line/options.js";
 import { readText } from "../../lib/io/streams.js";

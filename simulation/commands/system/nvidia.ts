@@ -1,6 +1,6 @@
 /** `nvidia-smi`, which the runtime adds to containers that have GPUs. */
 
-import type { ContainerGPU } from "../../container/index.js";
+import type { ContainerGPU } from "../../../containers/contract/index.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import { writeAndReturn } from "../../lib/io/write.js";

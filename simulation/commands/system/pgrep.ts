@@ -1,9 +1,9 @@
 /** Finds processes by their names or command lines. */
 
+import { parseSignal } from "../../../containers/contract/index.js";
 import type { ProcessInfo } from "../../files/process-info.js";
 import { lookUpId, readUsers } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
-import { parseSignal } from "../../kernel/signals.js";
 import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
 import { toBinaryString } from "../../lib/io/bytes.js";
 import { Regex, withRegexLimit } from "../../lib/regex/index.js";

@@ -1,5 +1,5 @@
 /** `watch`: runs a command repeatedly, and shows its latest output. */
-import type { WindowSize } from "../../container/index.js";
+import type { WindowSize } from "../../../containers/contract/index.js";
 import { isGnu } from "../../files/users.js";
 import type { Child } from "../../kernel/child.js";
 import type { Process, Program } from "../../kernel/program.js";

@@ -1,12 +1,12 @@
 /** Commands that run other commands. */
 
 import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
+import { parseSignal } from "../../../containers/contract/index.js";
 import { tryCall } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { isGnu } from "../../files/users.js";
 import { type Child, waitForChild } from "../../kernel/child.js";
 import type { Process, Program } from "../../kernel/program.js";
-import { parseSignal } from "../../kernel/signals.js";
 import { tryOrReport } from "../../lib/command-line/complain.js";
 import { parseDuration } from "../../lib/command-line/numbers.js";
 import { readOptions, UsageError } from "../../lib/command-line/options.js";

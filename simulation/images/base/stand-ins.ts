@@ -5,9 +5,8 @@
 import type { Duplex } from "node:stream";
 import { SIGINT_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import { taggedName } from "../../../api/machinery/image-reference.js";
-import type { ContainerConfig } from "../../container/index.js";
+import type { ContainerConfig, NetworkStack } from "../../../containers/contract/index.js";
 import { SystemError } from "../../errors.js";
-import type { NetworkStack } from "../../kernel/network/stack.js";
 import { markPlaceholder, reportPlaceholderResponse } from "../../kernel/network/virtual-network.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { DEV_NULL } from "../../kernel/streams/descriptor.js";

@@ -1,6 +1,6 @@
 /** Runs CoreDNS in a pod with a custom Corefile. The cluster provides the DNS server; this file binds its ports. */
 
-import type { PodNames } from "../../kernel/network/stack.js";
+import type { PodNames } from "../../../containers/contract/index.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { reportServer } from "../../kernel/server-report.js";
 import { writeAndReturn } from "../../lib/io/write.js";

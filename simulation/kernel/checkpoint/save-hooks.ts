@@ -1,12 +1,6 @@
 /** The hooks with which servers write the data in their memory to their volumes, before a stop, a fork or a snapshot. */
+import type { UnsavedData } from "../../../containers/contract/index.js";
 import type { SystemError } from "../../errors.js";
-
-/** A pod whose program could not write the data that it holds in memory to its volume. */
-export interface UnsavedData {
-  /** As `namespace/name`. */
-  readonly pod: string;
-  readonly error: SystemError;
-}
 
 /** Saves synchronously, so that no other program writes meanwhile. Returns the error that kept it from saving. */
 export type SaveData = () => SystemError | undefined;

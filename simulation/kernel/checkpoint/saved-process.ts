@@ -1,7 +1,8 @@
 /** The processes of a container at the moment of a fork or a snapshot. All of it is plain data that nothing modifies. */
+
+import type { Signal } from "../../../containers/contract/index.js";
 import type { Opening, ProcessFiles } from "../../files/files.js";
 import type { FileOwner, ProcessUser } from "../../files/node.js";
-import type { Signal } from "../signals.js";
 
 /** What a program needs in order to be started again. */
 export interface ProgramLaunch {

@@ -1,11 +1,11 @@
 /** UDP between the cluster's pods. */
+
 import { BoundedMap } from "../../../api/machinery/bounded-map.js";
+import type { Datagrams, NetworkAddress, RelayedUdp, UdpRelay } from "../../../containers/contract/index.js";
 import { SystemError } from "../../errors.js";
-import type { NetworkAddress } from "../attempts.js";
 import { isLoopback } from "../loopback.js";
 import { isBroken } from "./paths.js";
 import type { VirtualNetworkOptions } from "./routes.js";
-import type { Datagrams } from "./stack.js";
 
 type DatagramListener = (bytes: Uint8Array, from: NetworkAddress) => void;
 
@@ -24,23 +24,6 @@ interface UdpSocket {
   readonly conntrack: Map<string, UdpFlow>;
   /** The sockets that have reached this one. Replies to them bypass NetworkPolicies. */
   readonly senders: WeakSet<UdpSocket>;
-}
-
-/** A network outside this process, which has the UDP ports that no simulated program has bound at some addresses. */
-export interface UdpRelay {
-  serves(address: string): boolean;
-  /** Real time, in milliseconds. */
-  now(): number;
-  deliver(bytes: Uint8Array, from: NetworkAddress, to: NetworkAddress): void;
-  /** Called when the result of `listServers` has changed. */
-  onServersChanged(): void;
-}
-
-/** The simulated network, as a `UdpRelay` uses it. */
-export interface RelayedUdp extends Pick<UdpNetwork, "reachesPod"> {
-  send(bytes: Uint8Array, from: NetworkAddress, to: NetworkAddress): Promise<boolean>;
-  /** Lists the ports that simulated programs have bound by number. */
-  listServers(): NetworkAddress[];
 }
 
 const LOOPBACK = "127.0.0.1";

@@ -1,6 +1,6 @@
 /** Traces the values of a refused login to variables. A server leaves its side of the evidence on the connection. */
 import type { Duplex } from "node:stream";
-import type { LoginRefusal, LoginVariables } from "../attempts.js";
+import type { LoginRefusal, LoginVariables } from "../../../containers/contract/index.js";
 import { peerOf } from "./virtual-network.js";
 
 type Environment = ReadonlyMap<string, string>;

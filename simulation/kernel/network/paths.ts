@@ -1,14 +1,6 @@
 /** Applies partitions and power-offs to the open connections of the simulated network. */
+import type { PathFaults } from "../../../containers/contract/index.js";
 import { holdInput, losePower, type StallableEnd } from "./stalls.js";
-
-export interface PathFaults {
-  readonly isEmpty: boolean;
-  /** Whether the packets between two addresses are dropped, in both directions. */
-  drops(client: string, server: string): boolean;
-  isPoweredOff(address: string): boolean;
-  /** Returns a function that removes the listener. */
-  onChange(listener: () => void): () => void;
-}
 
 export interface NetworkPath {
   readonly client: string;

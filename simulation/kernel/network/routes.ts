@@ -1,18 +1,13 @@
 /** What the simulated network asks the cluster: where an address leads, and whether traffic may pass. */
+
 import type { Duplex } from "node:stream";
-import type { NetworkAddress, OnDenied } from "../attempts.js";
-import type { PathFaults } from "./paths.js";
-
-export type TransportProtocol = "TCP" | "UDP";
-
-export interface ServiceRoute {
-  /** Endpoints, in the order in which they are tried. */
-  readonly endpoints: readonly NetworkAddress[];
-  /** The source address that the endpoints see, if the client's address is translated. */
-  readonly as?: string | undefined;
-  /** The node that was dialled, as for a node port or a host port. The packets pass through it in both directions. */
-  readonly via?: string | undefined;
-}
+import type {
+  NetworkAddress,
+  OnDenied,
+  PathFaults,
+  ServiceRoute,
+  TransportProtocol,
+} from "../../../containers/contract/index.js";
 
 export interface VirtualNetworkOptions {
   /** They apply to what is dialled, and not to `connect`, with which a node reaches its own pods. */

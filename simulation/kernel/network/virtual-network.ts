@@ -1,22 +1,27 @@
 /** The network of a cluster's pods: addresses, and the ports on which programs listen. */
 
 import { Duplex, type DuplexOptions } from "node:stream";
+import type {
+  Connected,
+  ContainerName,
+  Datagrams,
+  NetworkAddress,
+  NetworkRefusal,
+  NetworkStack,
+  OnDenied,
+  RelayedUdp,
+  ServiceRoute,
+  UdpRelay,
+} from "../../../containers/contract/index.js";
 import { SystemError } from "../../errors.js";
-import {
-  ConnectError,
-  type ContainerName,
-  type NetworkAddress,
-  type NetworkRefusal,
-  type OnDenied,
-} from "../attempts.js";
 import { isLoopback } from "../loopback.js";
 import type { ContainerWork } from "../scheduling/work.js";
 import { STEP_COSTS } from "../scheduling/work-budget.js";
 import { type Backlog, deliverThrough } from "./backlog.js";
-import { type RelayedUdp, UdpNetwork, type UdpRelay } from "./datagrams.js";
+import { ConnectError } from "./connect-error.js";
+import { UdpNetwork } from "./datagrams.js";
 import { isBroken, OpenPaths } from "./paths.js";
-import type { ServiceRoute, SocketPeer, VirtualNetworkOptions } from "./routes.js";
-import type { Datagrams, NetworkStack } from "./stack.js";
+import type { SocketPeer, VirtualNetworkOptions } from "./routes.js";
 import type { StallableEnd } from "./stalls.js";
 
 /** Makes a stream capture the rejections of async event listeners, so that catch-errors.ts can handle them. */
@@ -171,19 +176,6 @@ export const MAX_TCP_PORT = 65_535;
  * only from the same pod.
  */
 export const unixSocketPort = (tcpPort: number): number => MAX_TCP_PORT + tcpPort;
-
-/**
- * The client's end of a connection. `isSimulated` is set if a catch-all listener accepted it, rather than one on that
- * specific port. `isPlaceholder` is set if the server only substitutes for an unsimulated program, so its response is
- * meaningless. `isRelayed` is set if the server is a real program on this machine.
- */
-export type Connected = Duplex & {
-  readonly isSimulated?: boolean;
-  readonly isPlaceholder?: boolean;
-  /** The client sets this, to tell a placeholder's response from a connection that only tests the port. */
-  onPlaceholderResponse?(): void;
-  readonly isRelayed?: boolean;
-};
 
 export const isRelayed = (connection: Connected): boolean => connection.isRelayed === true;
 

@@ -1,5 +1,6 @@
 /** File descriptors, which child processes can inherit. */
 
+import type { ByteSink } from "../../../containers/contract/index.js";
 import type { Opening } from "../../files/files.js";
 import type { OpenedFile } from "./locks.js";
 
@@ -11,14 +12,6 @@ export interface ByteSource {
   read(done: (bytes: Uint8Array | undefined) => void): () => void;
   /** Pushes bytes back, to be read again. It ignores an empty chunk, because a read never returns one. */
   unread(bytes: Uint8Array): void;
-}
-
-export interface ByteSink {
-  /**
-   * Calls `done` once, possibly synchronously: with true when more can be written, or false if the reader has closed.
-   * The returned function cancels the wait.
-   */
-  write(bytes: Uint8Array, done: (isOpen: boolean) => void): () => void;
 }
 
 /** How a fork or a snapshot can open a descriptor again. */

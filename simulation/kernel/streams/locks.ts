@@ -1,7 +1,7 @@
 /** Locks on open files, as by flock(2). A lock ends when its file is closed. */
 
+import type { ContainerName } from "../../../containers/contract/index.js";
 import type { Stat } from "../../files/node.js";
-import type { ContainerName } from "../attempts.js";
 
 /** An open file description, which several descriptors and processes can share. */
 export interface OpenedFile {

@@ -1,6 +1,7 @@
 /** Adapts Node streams to the byte sources and sinks that programs use. */
 import type { Readable, Writable } from "node:stream";
-import { type ByteSink, type ByteSource, noop } from "./descriptor.js";
+import type { ByteSink } from "../../../containers/contract/index.js";
+import { type ByteSource, noop } from "./descriptor.js";
 
 /** The stream events after which a pending read may be able to finish. */
 const EVENTS = ["readable", "end", "close", "error"];

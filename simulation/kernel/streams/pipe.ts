@@ -1,4 +1,5 @@
-import { type ByteSink, type ByteSource, type Descriptor, refCounted } from "./descriptor.js";
+import type { ByteSink } from "../../../containers/contract/index.js";
+import { type ByteSource, type Descriptor, refCounted } from "./descriptor.js";
 
 /** How many bytes a pipe holds before its writer waits, as on Linux. */
 const PIPE_CAPACITY = 65_536;

@@ -1,7 +1,8 @@
 /** A terminal between the raw bytes of a client and the standard streams of a container. */
+
 import { countWork, STEPS_PER_ITEM } from "../../../api/machinery/work.js";
-import type { Signal } from "../signals.js";
-import { type ByteSink, type ByteSource, type Descriptor, noop, refCounted, type Terminal } from "./descriptor.js";
+import type { ByteSink, Signal, WindowSize } from "../../../containers/contract/index.js";
+import { type ByteSource, type Descriptor, noop, refCounted, type Terminal } from "./descriptor.js";
 
 interface TerminalOptions {
   /** The client's keyboard input. */
@@ -278,9 +279,4 @@ export function createTerminal(options: TerminalOptions): OpenTerminal {
       discipline.signal("HUP");
     },
   };
-}
-
-export interface WindowSize {
-  readonly columns: number;
-  readonly rows: number;
 }

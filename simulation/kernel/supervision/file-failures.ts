@@ -3,8 +3,8 @@
  * if the command itself reports it in its last error message, wherever the script redirects that.
  */
 import { posix } from "node:path";
-import { type Errno, SystemError } from "../../errors.js";
-import type { Operation } from "../attempts.js";
+import type { Errno, Operation } from "../../../containers/contract/index.js";
+import { SystemError } from "../../errors.js";
 
 type FileFailure = Operation & { readonly kind: "file" };
 

@@ -1,5 +1,7 @@
 /** Remembers what a container's programs have read, so that the diagnosis mentions nothing that they have not. */
 
+import type { ProgramInputs } from "../../../containers/contract/index.js";
+
 const MAX_VARIABLES = 256;
 const MAX_PATHS = 32;
 const MAX_LENGTH = 254;
@@ -19,11 +21,4 @@ export class InputRecord implements ProgramInputs {
     this.missingPaths.add(path);
     if (this.missingPaths.size > MAX_PATHS) this.missingPaths.delete(this.missingPaths.values().next().value ?? "");
   }
-}
-
-export interface ProgramInputs {
-  /** The variables that a shell has expanded, and whether each was set the last time. */
-  readonly variables?: ReadonlyMap<string, boolean> | undefined;
-  /** The latest paths that a program has looked for in vain. */
-  readonly missingPaths?: ReadonlySet<string> | undefined;
 }

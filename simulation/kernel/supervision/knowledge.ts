@@ -5,11 +5,11 @@
  */
 
 import { posix } from "node:path";
+import type { Mount } from "../../../containers/contract/index.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { isHostSocket } from "../../files/host-sockets.js";
 import type { FolderEntry } from "../../files/layer.js";
 import type { FileAccess } from "../../files/observer.js";
-import type { Mount } from "../../files/volume-sources.js";
 import { InputRecord } from "./inputs.js";
 import {
   DEFAULT_PATH,

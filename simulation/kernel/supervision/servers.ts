@@ -1,3 +1,5 @@
+import type { ServerUnknowns, StalePassword } from "../../../containers/contract/index.js";
+
 /**
  * Collects what the built-in servers of a container did not apply, and decides from that whether a closed port or an
  * error response is unknown. No other file knows which settings or paths matter to a server.
@@ -70,28 +72,4 @@ export class ServerReports implements ServerUnknowns {
   get mayRespondDifferently(): boolean {
     return this.isConfigurationUnknown || this.some((report) => matchesIgnored(report, report.responds));
   }
-}
-
-/** A password variable of a database image that does not match the account in the data directory. */
-export interface StalePassword {
-  readonly variable: string;
-  readonly user: string;
-  /** The data directory. */
-  readonly folder: string;
-  /** Whether the server has refused this password to a client in its own pod. */
-  readonly wasRefused: boolean;
-  /** Whether the account has this password with a newline at its end. */
-  readonly hadNewline: boolean;
-}
-
-/** How a container's real servers may differ from the simulated ones, by what those have reported. */
-export interface ServerUnknowns {
-  mayListenOn(port: number): boolean;
-  readonly mayRespondDifferently: boolean;
-  readonly maySpeakH2c?: boolean;
-  readonly stalePasswords?: readonly StalePassword[] | undefined;
-  /** The data directory of a database whose first start has ended before its init scripts did. */
-  readonly unfinishedFolder?: string | undefined;
-  /** Returns undefined unless a database in the container is a replica. */
-  readonly isLinkedToPrimary?: (() => boolean | undefined) | undefined;
 }

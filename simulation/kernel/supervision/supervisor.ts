@@ -10,8 +10,8 @@
  * message is reported.
  */
 
+import type { Attempt } from "../../../containers/contract/index.js";
 import type { ProcessFiles } from "../../files/files.js";
-import type { Attempt } from "../attempts.js";
 import { DEV_NULL, type Descriptor } from "../streams/descriptor.js";
 import type { ContainerKnowledge } from "./knowledge.js";
 

@@ -6,16 +6,11 @@
 
 import { posix } from "node:path";
 import type { Duplex } from "node:stream";
+import type { Connected, FilePermissions } from "../../../containers/contract/index.js";
 import type { FullFile } from "../../errors.js";
-import {
-  type FileAccess,
-  type FileObserver,
-  type FilePermissions,
-  type RefusedChange,
-  runUnobserved,
-} from "../../files/observer.js";
+import { type FileAccess, type FileObserver, type RefusedChange, runUnobserved } from "../../files/observer.js";
 import { isLoopback } from "../loopback.js";
-import { type Connected, MAX_TCP_PORT } from "../network/virtual-network.js";
+import { MAX_TCP_PORT } from "../network/virtual-network.js";
 import { DEV_NULL } from "../streams/descriptor.js";
 import { isNotSimulatedError } from "../unsimulated.js";
 import { FileFailures } from "./file-failures.js";

@@ -3,10 +3,10 @@
  */
 
 import { countWork } from "../../../api/machinery/work.js";
+import type { NetworkRefusal } from "../../../containers/contract/index.js";
 import { ProcessEnded } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { runUnobserved } from "../../files/observer.js";
-import type { NetworkRefusal } from "../../kernel/attempts.js";
 import type { Process } from "../../kernel/program.js";
 import { STEP_COSTS } from "../../kernel/scheduling/work-budget.js";
 import { NameResolutionError, resolverOf } from "./failures.js";

@@ -1,12 +1,13 @@
 /** Streams for the files that commands read and write. */
 
 import { countWork, isYieldDue } from "../../../api/machinery/work.js";
-import { type Errno, isOutputError, SystemError } from "../../errors.js";
+import type { ByteSink, Errno } from "../../../containers/contract/index.js";
+import { isOutputError, SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import { open } from "../../kernel/open.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../kernel/program.js";
 import { STEP_COSTS } from "../../kernel/scheduling/work-budget.js";
-import type { ByteSink, ByteSource, Descriptor } from "../../kernel/streams/descriptor.js";
+import type { ByteSource, Descriptor } from "../../kernel/streams/descriptor.js";
 import { printError } from "../command-line/complain.js";
 import { ChunkBuffer } from "./chunk-buffer.js";
 

@@ -1,8 +1,9 @@
 /** Connections from programs to ports of pods. */
 import type { Duplex } from "node:stream";
+import type { NetworkAttempt } from "../../../containers/contract/index.js";
 import { SystemError } from "../../errors.js";
-import { ConnectError, type NetworkAttempt } from "../../kernel/attempts.js";
 import { connectProcess } from "../../kernel/connect.js";
+import { ConnectError } from "../../kernel/network/connect-error.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../kernel/program.js";
 import { toByteSink, toByteSource } from "../../kernel/streams/node-streams.js";
 import { requireAddresses, resolvedNameOf } from "../dns/resolver.js";

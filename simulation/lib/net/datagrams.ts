@@ -1,8 +1,7 @@
 /** A connected UDP socket as a stream. */
 import { Duplex } from "node:stream";
+import type { Datagrams, NetworkAddress } from "../../../containers/contract/index.js";
 import { SystemError } from "../../errors.js";
-import type { NetworkAddress } from "../../kernel/attempts.js";
-import type { Datagrams } from "../../kernel/network/stack.js";
 import type { Process } from "../../kernel/program.js";
 
 const ANY_FREE_PORT = 0;

@@ -1,5 +1,5 @@
+import type { Signal } from "../../../containers/contract/index.js";
 import type { ContainerMachine, Process } from "../../kernel/program.js";
-import type { Signal } from "../../kernel/signals.js";
 
 /** Handles these signals from now on. The returned function waits for the next one. */
 export function waitForSignals(process: Process, ...names: readonly Signal[]): () => Promise<Signal> {

@@ -1,5 +1,5 @@
 /** Runs a program that has the whole terminal to itself, such as an editor. */
-import type { WindowSize } from "../../container/index.js";
+import type { WindowSize } from "../../../containers/contract/index.js";
 import type { Process } from "../../kernel/program.js";
 import type { Descriptor, Terminal } from "../../kernel/streams/descriptor.js";
 import { encode } from "../text/encoding.js";

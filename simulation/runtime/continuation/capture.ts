@@ -1,6 +1,6 @@
 /** Describes the processes of a container's command and of its running hook, for a fork or a snapshot. */
 import { posix } from "node:path";
-import type { ContainerLoss } from "../../container/index.js";
+import type { ContainerLoss } from "../../../containers/contract/index.js";
 import type { ProcessCheckpoint, ReferenceSaver } from "../../kernel/checkpoint/process-checkpoint.js";
 import { isSameCommand, type SavedProcess } from "../../kernel/checkpoint/saved-process.js";
 import type { Task } from "../../kernel/task.js";

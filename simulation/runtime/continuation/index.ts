@@ -1,5 +1,5 @@
 /** Decides whether a fork or a snapshot continues a container's processes, or runs its command again. */
-import type { ContainerConfig, ContainerLoss, ContainerProcesses, RerunReason } from "../../container/index.js";
+import type { ContainerConfig, ContainerLoss, RerunReason } from "../../../containers/contract/index.js";
 import type { ProcessFiles } from "../../files/files.js";
 import type { CarriedChanges } from "../../files/saved/carried.js";
 import { isSameCommand } from "../../kernel/checkpoint/saved-process.js";
@@ -8,6 +8,7 @@ import type { RootProcessState } from "../../kernel/options.js";
 import type { Supervisor } from "../../kernel/supervision/supervisor.js";
 import { isTracked, ProcessCapture, type TrackedTask } from "./capture.js";
 import { DescriptorSaver } from "./descriptors.js";
+import type { ContainerProcesses } from "./processes.js";
 
 interface ContinuationParts {
   readonly config: NonNullable<ContainerConfig["memory"]>;

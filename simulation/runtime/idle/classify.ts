@@ -6,7 +6,7 @@
 
 import { posix } from "node:path";
 import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
-import type { CommandContext, IdleProgram, ProgramActivity } from "../../container/index.js";
+import type { CommandContext, IdleProgram, ProgramActivity } from "../../../containers/contract/index.js";
 import { type IdleServer, type Image, resolveCommand } from "../../images/image.js";
 import { baseName, listPrograms } from "../../images/programs.js";
 import { unwrapCommand } from "../../kernel/wrappers.js";

@@ -3,7 +3,7 @@
  * connection for each batch, because mockube applies changes of DNS and NetworkPolicies only to new connections.
  */
 
-import type { ContainerName, Operation } from "../../kernel/attempts.js";
+import type { ContainerName, Operation } from "../../../containers/contract/index.js";
 import type { Child } from "../../kernel/child.js";
 import { traceCredentials } from "../../kernel/network/logins.js";
 import { closeWhenSilent } from "../../kernel/network/stalls.js";

@@ -1,7 +1,8 @@
 /** The socket, PID file and temporary files of mysqld. The errors were recorded from MySQL and MariaDB. */
 
 import { posix } from "node:path";
-import type { Errno, SystemError } from "../../errors.js";
+import type { Errno } from "../../../containers/contract/index.js";
+import type { SystemError } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
 import { isConfigurationKnown } from "../../kernel/server-report.js";
 import type { RuntimeFile, RuntimeFilePlan } from "../database/runtime-files.js";

@@ -10,8 +10,8 @@ import {
   UNSIMULATED_HEADER,
 } from "../../../api/http/headers.js";
 import { escapeNonAscii } from "../../../api/http/outgoing.js";
+import type { NetworkAddress } from "../../../containers/contract/index.js";
 import { ProcessEnded, SystemError } from "../../errors.js";
-import type { NetworkAddress } from "../../kernel/attempts.js";
 import type { Process } from "../../kernel/program.js";
 import { getAddressInfo, isAddress, resolveAddresses, resolverConfig } from "../../lib/dns/resolver.js";
 import { type DnsFailure, searchCandidates } from "../../lib/dns/search.js";

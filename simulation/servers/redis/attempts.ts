@@ -1,5 +1,5 @@
 /** Describes a command and its reply for the record of failed operations, without any key or value. */
-import type { Operation } from "../../kernel/attempts.js";
+import type { Operation } from "../../../containers/contract/index.js";
 import { RedisError, type RedisReply } from "./protocol.js";
 import { isUnsimulated } from "./unsimulated.js";
 

@@ -1,6 +1,7 @@
 /** Describes refused statements and data directories for the record of failed operations. */
+
+import type { Operation } from "../../../containers/contract/index.js";
 import { SystemError } from "../../errors.js";
-import type { Operation } from "../../kernel/attempts.js";
 import type { SqlFailure } from "./errors.js";
 
 /** Any other first word may be a misplaced value. */

@@ -4,9 +4,10 @@
  */
 
 import type { Duplex } from "node:stream";
+import type { Connected } from "../../../containers/contract/index.js";
 import { SystemError } from "../../errors.js";
 import { traceCredentials } from "../../kernel/network/logins.js";
-import { type Connected, isRelayed, peerOf, serverOf, unixSocketPort } from "../../kernel/network/virtual-network.js";
+import { isRelayed, peerOf, serverOf, unixSocketPort } from "../../kernel/network/virtual-network.js";
 import type { Process } from "../../kernel/program.js";
 import { connectToSocketFile } from "../../kernel/unix-sockets.js";
 import { DRIVER_REFUSAL, REAL_PROTOCOL_MESSAGE, REAL_SERVER_ADVICE } from "../../kernel/unsimulated.js";

@@ -1,6 +1,6 @@
 /** Code shared by the entry points of the database images. Sources: github.com/docker-library/mysql, /postgres. */
 
-import { INCOMPLETE_DATA_PREFIX } from "../../container/index.js";
+import { INCOMPLETE_DATA_PREFIX } from "../../../containers/contract/index.js";
 import { waitForChild } from "../../kernel/child.js";
 import type { Process, ProcessStart } from "../../kernel/program.js";
 import { UNSIMULATED_CODE } from "../../kernel/stubs.js";

@@ -1,8 +1,8 @@
 /** Compares a refused login with the server's catalog and variables, for the diagnosis. */
 
+import type { LoginRefusal } from "../../../containers/contract/index.js";
 import { tryCall } from "../../errors.js";
 import { runUnobserved } from "../../files/observer.js";
-import type { LoginRefusal } from "../../kernel/attempts.js";
 import { referencesIn, variablesWith } from "../../kernel/network/logins.js";
 import { readText } from "../../lib/io/streams.js";
 import { hashPassword, type SqlUser } from "./accounts.js";

@@ -1,8 +1,9 @@
 /** Control-flow builtins: `exit`, `return`, `break`, `continue`, `eval`, `source`, `trap` and `times`. */
 
 import { singleQuote } from "../../../api/machinery/single-quote.js";
+import { parseSignal, SIGNALS, type Signal } from "../../../containers/contract/index.js";
 import { SystemError } from "../../errors.js";
-import { isUnsimulatedSignal, parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
+import { isUnsimulatedSignal } from "../../kernel/signals.js";
 import { openInput, readAll } from "../../lib/io/streams.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { decode } from "../../lib/text/encoding.js";

@@ -1,6 +1,7 @@
 /** Job-control builtins. A job's exit status is that of its last process. */
 
-import { isUnsimulatedSignal, parseSignal, type Signal } from "../../kernel/signals.js";
+import { parseSignal, type Signal } from "../../../containers/contract/index.js";
+import { isUnsimulatedSignal } from "../../kernel/signals.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { sendSignal, splitSignal } from "../../lib/process/signals.js";
 import { ShellError, unsimulatedError } from "../errors.js";

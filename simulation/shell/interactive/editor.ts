@@ -1,7 +1,8 @@
 /** Reads lines from a terminal, with history and completion, as readline does. */
 
+import type { ByteSink } from "../../../containers/contract/index.js";
 import type { Process } from "../../kernel/program.js";
-import type { ByteSink, Descriptor, Terminal } from "../../kernel/streams/descriptor.js";
+import type { Descriptor, Terminal } from "../../kernel/streams/descriptor.js";
 import { BRACKETED_PASTE } from "../../lib/terminal/keys.js";
 import { LineEditor } from "../../lib/terminal/line.js";
 import { KeyReader } from "../../lib/terminal/reader.js";

@@ -2,7 +2,8 @@
  * A job's access to the terminal. Simulated programs cannot be suspended, so a stopped job runs until it blocks on
  * input or output.
  */
-import type { ByteSink, ByteSource, Descriptor, Terminal } from "../../kernel/streams/descriptor.js";
+import type { ByteSink } from "../../../containers/contract/index.js";
+import type { ByteSource, Descriptor, Terminal } from "../../kernel/streams/descriptor.js";
 
 export type OpenedTerminal = Descriptor & { readonly terminal: Terminal };
 

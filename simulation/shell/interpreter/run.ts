@@ -5,9 +5,9 @@
  */
 
 import { isYieldDue } from "../../../api/machinery/work.js";
+import { SIGNALS } from "../../../containers/contract/index.js";
 import type { Cause } from "../../kernel/causes.js";
 import { type Child, waitForChild } from "../../kernel/child.js";
-import { SIGNALS } from "../../kernel/signals.js";
 import { DEV_NULL } from "../../kernel/streams/descriptor.js";
 import { pipe } from "../../kernel/streams/pipe.js";
 import { ShellError, ShellExit, unsimulatedError } from "../errors.js";

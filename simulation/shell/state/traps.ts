@@ -1,7 +1,7 @@
 /** A script's traps. They run between commands, after the foreground command has finished. */
 
+import { SIGNALS, type Signal } from "../../../containers/contract/index.js";
 import type { Process } from "../../kernel/program.js";
-import { SIGNALS, type Signal } from "../../kernel/signals.js";
 import { Interrupted } from "../errors.js";
 
 export type TrapEvent = Signal | "EXIT" | "ERR" | "DEBUG" | "RETURN";

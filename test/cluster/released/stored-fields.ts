@@ -8,12 +8,12 @@
 import type * as processes from "../../../cluster/copies/snapshots/containers-processes.js";
 import type * as settings from "../../../cluster/copies/snapshots/containers-settings.js";
 import type * as shell from "../../../cluster/copies/snapshots/containers-shell.js";
+import type { Signal } from "../../../containers/contract/index.js";
 import type { RunningJobs } from "../../../simulation/commands/system/cron/index.js";
 import type { TailProgress } from "../../../simulation/commands/text/tail.js";
-import type { ContainerProcesses } from "../../../simulation/container/index.js";
 import type { SavedChild, SavedDescriptor, SavedProcess } from "../../../simulation/kernel/checkpoint/saved-process.js";
-import type { Signal } from "../../../simulation/kernel/signals.js";
 import type { Gap, SavedSupervisor } from "../../../simulation/kernel/supervision/supervisor.js";
+import type { ContainerProcesses } from "../../../simulation/runtime/continuation/processes.js";
 import type { HttpdDirective } from "../../../simulation/servers/httpd/parse.js";
 import type { HttpdSetup } from "../../../simulation/servers/httpd/setup.js";
 import type { MongodOptions } from "../../../simulation/servers/mongo/options.js";

@@ -3,8 +3,8 @@ import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
+import type { ByteSink } from "../../../containers/contract/index.js";
 import { type ContainerLogs, createLogs, type LogChunks } from "../../../kubelet/logs/index.js";
-import type { Sink } from "../../../simulation/container/index.js";
 
 const START = Date.parse("2026-01-02T03:04:05Z");
 const ATTEMPT = { uid: "u1", container: "web", restartCount: 0 };
@@ -22,7 +22,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-const say = (sink: Sink, text: string): void => void sink.write(Buffer.from(text), () => {});
+const say = (sink: ByteSink, text: string): void => void sink.write(Buffer.from(text), () => {});
 async function textOf(log: LogChunks): Promise<string> {
   const chunks: Uint8Array[] = [];
   for await (const bytes of log) chunks.push(Buffer.from(bytes));

@@ -8,7 +8,7 @@ import type {
   IdleProgram,
   RunningContainer,
   SimulatedContainer,
-} from "../../../simulation/container/index.js";
+} from "../../../containers/contract/index.js";
 import { SystemError } from "../../../simulation/errors.js";
 import { executable, file, folder } from "../../../simulation/files/layer.js";
 import { memoryVolume } from "../../../simulation/files/memory.js";

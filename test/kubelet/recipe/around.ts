@@ -4,13 +4,13 @@ import { posix } from "node:path";
 import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Node, Pod } from "../../../client/api.js";
 import { hasUserPath } from "../../../client/disks/disk-identity.js";
+import type { Mount, VolumeFile } from "../../../containers/contract/index.js";
 import { buildLaunchConfig } from "../../../kubelet/launch-config/index.js";
 import type { LaunchConfig, PodEnvironment } from "../../../kubelet/launch-config/pod-environment.js";
 import { takeStartSnapshot } from "../../../kubelet/launch-config/start.js";
 import type { StoredService } from "../../../kubelet/network/endpoints.js";
 import type { ContainerRecord } from "../../../kubelet/pod/records.js";
 import type { ConfigObject } from "../../../kubelet/pod/start-inputs.js";
-import type { Mount, VolumeFile } from "../../../simulation/container/index.js";
 
 const POD: Pod = {
   metadata: {

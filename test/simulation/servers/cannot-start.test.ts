@@ -1,7 +1,7 @@
 /** Servers that cannot start: how they are classified in advance, and what they log. */
 import { describe, expect, it } from "vitest";
 import { toReference } from "../../../api/machinery/image-reference.js";
-import type { ContainerConfig, Mount } from "../../../simulation/container/index.js";
+import type { ContainerConfig, Mount } from "../../../containers/contract/index.js";
 import { cluster } from "../containers.js";
 import { type StartTime, startTimeOf } from "../start-time.js";
 

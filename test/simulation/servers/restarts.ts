@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import type { Mount } from "../../../simulation/container/index.js";
+import type { Mount } from "../../../containers/contract/index.js";
 import { cluster, execute, type Started } from "../containers.js";
 
 export const SERVER_ADDRESS = "10.244.1.2";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Mount } from "../../../simulation/container/index.js";
+import type { Mount } from "../../../containers/contract/index.js";
 import { selfSignedIdentity } from "../../../simulation/servers/agnhost/self-signed.js";
 import { DEFAULT_HTTPD_CONF } from "../../../simulation/servers/httpd/defaults.js";
 import { cluster, execute } from "../containers.js";

@@ -1,5 +1,5 @@
 /** A user who types on a terminal. */
-import type { WindowSize } from "../../../simulation/container/index.js";
+import type { WindowSize } from "../../../containers/contract/index.js";
 import type { Kernel } from "../../../simulation/kernel/kernel.js";
 import { createTerminal } from "../../../simulation/kernel/streams/terminal.js";
 import { type BootOptions, boot } from "../boot.js";

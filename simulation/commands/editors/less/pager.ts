@@ -2,7 +2,7 @@
  * The pager of `less`. It can display its input before the input has ended. Each input line wraps into one or more
  * screen rows.
  */
-import type { WindowSize } from "../../../container/index.js";
+import type { WindowSize } from "../../../../containers/contract/index.js";
 import { Regex, RegexError, withRegexLimit } from "../../../lib/regex/index.js";
 import type { FullScreen, ScreenFrame } from "../../../lib/terminal/full-screen.js";
 import { bindKeys } from "../../../lib/terminal/keys.js";

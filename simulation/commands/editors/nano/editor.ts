@@ -1,5 +1,5 @@
 /** GNU nano's file handling and prompts. Editing is in text.ts. */
-import type { WindowSize } from "../../../container/index.js";
+import type { WindowSize } from "../../../../containers/contract/index.js";
 import { SystemError, tryCall } from "../../../errors.js";
 import type { FullScreen, ScreenFrame } from "../../../lib/terminal/full-screen.js";
 import { TextTooLong } from "../buffer.js";

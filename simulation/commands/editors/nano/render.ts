@@ -1,5 +1,5 @@
 /** Renders nano's screen: the title, the text, a message or prompt, and two lines of shortcuts. */
-import type { WindowSize } from "../../../container/index.js";
+import type { WindowSize } from "../../../../containers/contract/index.js";
 import type { ScreenFrame } from "../../../lib/terminal/full-screen.js";
 import { prefixWithin, suffixWithin, textWidth } from "../../../lib/terminal/width.js";
 import { type EditBuffer, isBefore, type TextPosition } from "../buffer.js";

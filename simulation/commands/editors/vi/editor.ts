@@ -1,5 +1,5 @@
 /** vi's main loop. It dispatches keys to commands, and records the last change for `.`. */
-import type { WindowSize } from "../../../container/index.js";
+import type { WindowSize } from "../../../../containers/contract/index.js";
 import { RegexError, withRegexLimit } from "../../../lib/regex/index.js";
 import type { FullScreen, ScreenFrame } from "../../../lib/terminal/full-screen.js";
 import { TextTooLong } from "../buffer.js";

@@ -1,5 +1,5 @@
 /** Renders vi's screen: the wrapped text and the status line. */
-import type { WindowSize } from "../../../container/index.js";
+import type { WindowSize } from "../../../../containers/contract/index.js";
 import type { ScreenFrame } from "../../../lib/terminal/full-screen.js";
 import { prefixWithin, suffixWithin, textWidth } from "../../../lib/terminal/width.js";
 import { isBefore } from "../buffer.js";

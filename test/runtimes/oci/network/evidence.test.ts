@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { NetworkAttempt } from "../../../../containers/contract/index.js";
 import { parseListeners } from "../../../../runtimes/oci/network/listeners.js";
 import { LookupRecorder } from "../../../../runtimes/oci/network/lookups.js";
-import type { NetworkAttempt } from "../../../../simulation/kernel/attempts.js";
 import { encodeQuestion } from "../../../../simulation/lib/dns/message.js";
 
 const SEARCH = { searchDomains: ["shop.svc.cluster.local", "svc.cluster.local", "cluster.local"], ndots: 5 };

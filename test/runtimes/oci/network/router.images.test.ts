@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { describe, expect, it, vi } from "vitest";
 import { PodAttachment } from "../../../../runtimes/oci/network/attachment.js";
-import type { ConnectError } from "../../../../simulation/kernel/attempts.js";
+import type { ConnectError } from "../../../../simulation/kernel/network/connect-error.js";
 import { container, countProcesses, exitOf, ONCE, pod, script, startPod } from "../../fixtures.js";
 import { SERVING, SMALL, shell } from "../fixtures.js";
 import { BRIEFLY, breakNft, startPeers } from "./peers.js";

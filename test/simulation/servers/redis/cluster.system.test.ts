@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { toReference } from "../../../../api/machinery/image-reference.js";
-import type { RunningContainer } from "../../../../simulation/container/index.js";
+import type { RunningContainer } from "../../../../containers/contract/index.js";
 import { cluster, execute, type Started, typed } from "../../containers.js";
 import { startTimeOf } from "../../start-time.js";
 

@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import type { ContainerConfig, RunningContainer } from "../../../../simulation/container/index.js";
+import type { ContainerConfig, RunningContainer } from "../../../../containers/contract/index.js";
 import { encode } from "../../../../simulation/servers/redis/protocol.js";
 import { cluster, execute, type Started } from "../../containers.js";
 

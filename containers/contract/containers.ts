@@ -1,13 +1,12 @@
 import type { ImageReference } from "../../api/machinery/image-reference.js";
-import type { FileSource, FolderSource, GroupChangePolicy, Mount, SetUpError } from "../files/volume-sources.js";
-import type { NetworkAddress } from "../kernel/attempts.js";
-import type { UnsavedData } from "../kernel/checkpoint/save-hooks.js";
-import type { RelayedUdp, UdpRelay } from "../kernel/network/datagrams.js";
-import type { Datagrams, NetworkStack } from "../kernel/network/stack.js";
-import type { Connected } from "../kernel/network/virtual-network.js";
+import type { NetworkAddress } from "./attempts.js";
 import type { CommandContext, ProgramActivity } from "./classification.js";
 import type { ContainerConfig, FileSystemConfig } from "./config.js";
+import type { Errno } from "./errno.js";
+import type { Connected, RelayedUdp, UdpRelay } from "./network.js";
+import type { Datagrams, NetworkStack } from "./network-stack.js";
 import type { RunningContainer } from "./running.js";
+import type { FileSource, FolderSource, GroupChangePolicy, Mount, SetUpError } from "./volume-sources.js";
 
 /** What is known of images and commands without running them. */
 interface ImageKnowledge {
@@ -100,6 +99,13 @@ interface NetworkOperations {
   bindUdp(address: string, onMessage: (message: Uint8Array, from: NetworkAddress) => void): Datagrams;
   /** Exchanges datagrams with real pods. */
   relayUdp(relay: UdpRelay): RelayedUdp;
+}
+
+/** A pod whose program could not write the data that it holds in memory to its volume. */
+export interface UnsavedData {
+  /** As `namespace/name`. */
+  readonly pod: string;
+  readonly error: Error & { readonly code: Errno };
 }
 
 /** The runtime of all containers of a cluster. */

@@ -1,7 +1,6 @@
 /** What the kubelet is told about a program's attempts, such as connections and logins, for `mockube why`. */
 import type { ResourceAccess } from "../../api/kinds/rbac/rules.js";
-import { type Errno, SystemError } from "../errors.js";
-import type { FilePermissions, MissingCapability } from "../files/observer.js";
+import type { Errno } from "./errno.js";
 
 /** `policies` select the client (for `Egress`) or the endpoint (for `Ingress`), and none of them allows the traffic. */
 export interface PolicyRefusal {
@@ -79,6 +78,21 @@ export interface LoginVariables {
   readonly references: readonly string[];
 }
 
+/** The user who was denied, and the file or folder whose mode has denied it. */
+export interface FilePermissions {
+  readonly user: number;
+  readonly path: string;
+  readonly uid: number;
+  readonly gid: number;
+  readonly mode: number;
+}
+
+/** Only root has the container's capabilities. */
+export interface MissingCapability {
+  readonly capability: string;
+  readonly user: number;
+}
+
 /** An attempt that a server or a file system can refuse. */
 export type Operation = {
   /** Identifies the attempt among those of its kind, such as a URL or a path. */
@@ -136,17 +150,6 @@ export type CommandEvent =
 export type OnAttempt = (report: Attempt | CommandEvent) => void;
 
 export type OnDenied = (refusal: PolicyRefusal) => void;
-
-export class ConnectError extends SystemError {
-  constructor(
-    code: Errno,
-    readonly refusal: NetworkRefusal,
-    /** Whether the port of the chosen endpoint is certainly closed, so that trying another would hide a real failure. */
-    readonly isFinal = false,
-  ) {
-    super(code);
-  }
-}
 
 export interface NetworkAddress {
   readonly address: string;

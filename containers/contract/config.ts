@@ -1,18 +1,15 @@
 /** What the kubelet gives the runtime to start a container. */
 
 import type { ImageReference } from "../../api/machinery/image-reference.js";
-import type { CapabilityChanges } from "../files/capabilities.js";
-import type { Limits } from "../files/cgroup.js";
-import type { SharedSysctls } from "../files/sysctl.js";
-import type { FolderSource, Mount } from "../files/volume-sources.js";
-import type { OnAttempt } from "../kernel/attempts.js";
-import type { NetworkStack } from "../kernel/network/stack.js";
-import type { Program } from "../kernel/program.js";
-import type { Signal } from "../kernel/signals.js";
-import type { ByteSink } from "../kernel/streams/descriptor.js";
+import type { OnAttempt } from "./attempts.js";
 import type { ContainerMemory } from "./carryover.js";
 import type { OnAssumption, OnSkipped } from "./evidence.js";
+import type { NetworkStack } from "./network-stack.js";
 import type { ContainerProcess } from "./running.js";
+import type { Signal } from "./signals.js";
+import type { SimulationType } from "./simulation-types.js";
+import type { ByteSink } from "./streams.js";
+import type { FolderSource, Mount } from "./volume-sources.js";
 
 /** What the container's security context allows. */
 interface ContainerPrivileges {
@@ -165,6 +162,28 @@ export type FileSystemConfig = Pick<
   "image" | "mounts" | "workingDir" | "terminationMessagePath" | "isForeign"
 >;
 
+export interface CapabilityChanges {
+  readonly add?: readonly string[];
+  readonly drop?: readonly string[];
+}
+
+/** Kernel settings that outlast a container. Names that are not among them are ignored. */
+export interface SharedSysctls {
+  get(name: string): string | undefined;
+  set(name: string, value: string): void;
+}
+
+export interface Limits {
+  /** The relative CPU weight: 1024 per requested CPU. */
+  readonly cpuShares?: number;
+  /** Microseconds of CPU time per period of 100 ms. */
+  readonly cpuQuota?: number;
+  /** The memory limit in bytes. */
+  readonly memoryBytes?: number;
+  /** Processes with a higher value are killed first when the node runs out of memory. */
+  readonly oomScoreAdj?: number;
+}
+
 /** A GPU that a container can use. */
 export interface ContainerGPU {
   readonly uuid: string;
@@ -180,7 +199,7 @@ export const MAX_TERMINATION_MESSAGE_BYTES = 4096;
 
 /** Creates a program that runs instead of the image's. */
 export interface StandIn {
-  (config: ContainerConfig, image: StandInImage): Program;
+  (config: ContainerConfig, image: StandInImage): SimulationType<"program">;
   /** Set if the program stands for the process of a mapped image. It must call `ContainerConfig.onLaunched`. */
   readonly isMappedImage?: boolean;
   readonly mapping?: MappingSummary;

@@ -1,6 +1,6 @@
 /** The network as the programs of one pod see it. */
 import type { Duplex } from "node:stream";
-import type { OnDenied } from "../attempts.js";
+import type { OnDenied } from "./attempts.js";
 
 /** A network interface that a program has added. */
 export interface NetworkLink {

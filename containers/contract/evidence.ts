@@ -1,8 +1,5 @@
 /** What the kubelet and the diagnosis can find out about a run of a container. */
 
-import type { DeclaredUsage, MemoryLimit } from "../kernel/memory.js";
-import type { ProgramInputs } from "../kernel/supervision/inputs.js";
-
 /**
  * Called when a command is skipped because it cannot be simulated. `missing` names the unsupported program or feature,
  * and is undefined if the whole command was skipped. `failure` is the message of an error that was overridden, although
@@ -40,6 +37,46 @@ export interface InitScripts {
   awaitWork(): Promise<void>;
   /** Whether a timer or a connection can wake the container in this much of the cluster's time. */
   mayWakeWithin(ms: number): boolean;
+}
+
+/** The limit in a container's spec, or one of mockube's own: for all containers together, or for a single value. */
+export type MemoryLimit = "container" | "pool" | "value";
+
+/** What a load generator would use on a real node. */
+export interface DeclaredUsage {
+  readonly cpus: number;
+  readonly memoryBytes: number;
+}
+
+export interface ProgramInputs {
+  /** The variables that a shell has expanded, and whether each was set the last time. */
+  readonly variables?: ReadonlyMap<string, boolean> | undefined;
+  /** The latest paths that a program has looked for in vain. */
+  readonly missingPaths?: ReadonlySet<string> | undefined;
+}
+
+/** A password variable of a database image that does not match the account in the data directory. */
+export interface StalePassword {
+  readonly variable: string;
+  readonly user: string;
+  /** The data directory. */
+  readonly folder: string;
+  /** Whether the server has refused this password to a client in its own pod. */
+  readonly wasRefused: boolean;
+  /** Whether the account has this password with a newline at its end. */
+  readonly hadNewline: boolean;
+}
+
+/** How a container's real servers may differ from the simulated ones, by what those have reported. */
+export interface ServerUnknowns {
+  mayListenOn(port: number): boolean;
+  readonly mayRespondDifferently: boolean;
+  readonly maySpeakH2c?: boolean;
+  readonly stalePasswords?: readonly StalePassword[] | undefined;
+  /** The data directory of a database whose first start has ended before its init scripts did. */
+  readonly unfinishedFolder?: string | undefined;
+  /** Returns undefined unless a database in the container is a replica. */
+  readonly isLinkedToPrimary?: (() => boolean | undefined) | undefined;
 }
 
 /** What one run of a container has read, and the limits that it has reached. */

@@ -1,41 +1,15 @@
 /** What a simulated container hands to its copy in a fork or a snapshot, and what it cannot hand over. */
 
-import type { CarriedFiles } from "../files/saved/carried.js";
-import type { SavedEffects } from "../kernel/checkpoint/container-effects.js";
-import type { SavedProcess } from "../kernel/checkpoint/saved-process.js";
-import type { CarriedSetting } from "../kernel/checkpoint/server-settings.js";
-import type { SavedKnowledge } from "../kernel/supervision/knowledge.js";
-import type { Gap, SavedSupervisor } from "../kernel/supervision/supervisor.js";
-
-/** What the supervision of a container's command has found out so far. */
-export interface SavedCommand {
-  readonly supervisor: SavedSupervisor;
-  readonly knowledge: SavedKnowledge;
-  /** The gaps that the kubelet was told of. */
-  readonly gaps: readonly Gap[];
-  /** Set if a placeholder has replaced the command. `failure` is the error that this has overridden. */
-  readonly abandoned: { readonly failure: string | undefined } | undefined;
-  readonly wasSignalled: boolean;
-}
-
-export interface ContainerProcesses {
-  readonly first: SavedProcess;
-  /** The processes that have outlived the program that started them. */
-  readonly orphans: readonly SavedProcess[];
-  readonly hook: { readonly process: SavedProcess; readonly supervisor: SavedSupervisor | undefined } | undefined;
-  readonly command: SavedCommand;
-  readonly history: Readonly<SavedEffects>;
-  readonly lastPid: number;
-}
+import type { SimulationType } from "./simulation-types.js";
 
 /** It is plain data that nothing modifies, so copies share it, and a snapshot can store it. */
 export interface ContainerMemory {
   /** Set if the copy continues the container. Otherwise its command and its hooks run again. */
-  readonly processes?: ContainerProcesses | undefined;
+  readonly processes?: SimulationType<"processes"> | undefined;
   /** What has changed outside volumes. Without `processes`, only the changes of clients. */
-  readonly files: CarriedFiles | undefined;
+  readonly files: SimulationType<"files"> | undefined;
   /** The settings of its servers, by keys that those choose. */
-  readonly settings: ReadonlyMap<string, CarriedSetting> | undefined;
+  readonly settings: ReadonlyMap<string, SimulationType<"setting">> | undefined;
   /** Whether the container differs from a new one, so that nothing can be predicted from its image. */
   readonly isChanged: boolean;
 }

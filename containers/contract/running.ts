@@ -1,12 +1,11 @@
 /** A container that has started, and the sessions of its clients. */
 
 import type { Readable, Writable } from "node:stream";
-import type { OnAttempt } from "../kernel/attempts.js";
-import type { Signal } from "../kernel/signals.js";
-import type { WindowSize } from "../kernel/streams/terminal.js";
-import type { ServerUnknowns } from "../kernel/supervision/servers.js";
+import type { OnAttempt } from "./attempts.js";
 import type { ContainerLoss, ContainerMemory } from "./carryover.js";
-import type { InitScripts, ObservedProcess, OnSkipped, RunEvidence } from "./evidence.js";
+import type { InitScripts, ObservedProcess, OnSkipped, RunEvidence, ServerUnknowns } from "./evidence.js";
+import type { Signal } from "./signals.js";
+import type { WindowSize } from "./streams.js";
 
 export interface RunningContainer {
   /** Resolves to the exit code of the container's main process. */
