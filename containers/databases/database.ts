@@ -59,6 +59,8 @@ export interface DatabaseFacts {
   readonly image: string;
   /** The server's program, followed by the other names that it has in the image. */
   readonly programs: readonly string[];
+  /** Further programs of the image, which the entry point's script implements in `mockube::run_tool NAME ARGUMENT…`. */
+  readonly toolNames?: readonly string[];
   /** How the names of the image's clients and other tools begin. */
   readonly toolPrefixes: readonly string[];
   /** The image switches from root to this user. */

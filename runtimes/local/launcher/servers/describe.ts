@@ -97,7 +97,7 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     variables: Object.keys(container.env),
     note,
   });
-  const aliases = [...server.programs, ...USER_PROGRAMS];
+  const aliases = [...server.programs, ...(server.toolNames ?? []), ...USER_PROGRAMS];
   const ownFiles: GeneratedFile[] = [
     { path: ownFileOnHost(folder, `bin/${ENTRY_POINT}`), text: script, mode: 0o755 },
     ...aliases.map((name) => ({ path: ownFileOnHost(folder, `bin/${name}`), linkTo: ENTRY_POINT })),

@@ -19,6 +19,12 @@ export interface ScriptFacts {
   readonly note: string | undefined;
 }
 
+/** The name by which the script is called chooses what it does. */
+function buildDispatch({ toolNames = [] }: InstalledServer): string {
+  const tools = toolNames.map((name) => `  ${name}) mockube::run_tool ${name} "$@" ;;`);
+  return ['case "${0##*/}" in', ...tools, '  *) mockube::main "$@" ;;', "esac\n"].join("\n");
+}
+
 export function buildServerScript(server: InstalledServer, bash: string, facts: ScriptFacts): string {
   const { product, programs, release } = server;
   const hasFileForm = (name: string): boolean => server.fileVariables?.test(name) === true;
@@ -42,5 +48,5 @@ export function buildServerScript(server: InstalledServer, bash: string, facts: 
   };
   const assignments = Object.entries(settings).map(([name, value]) => `mockube_${name}=${shellQuote(value)}`);
   const mountPaths = `mockube_mount_paths=(${facts.mountPaths.map(shellQuote).join(" ")})`;
-  return [`#!${bash}`, ...assignments, mountPaths, COMMON, server.entryPoint, 'mockube::main "$@"\n'].join("\n");
+  return [`#!${bash}`, ...assignments, mountPaths, COMMON, server.entryPoint, buildDispatch(server)].join("\n");
 }
