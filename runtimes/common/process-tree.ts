@@ -119,6 +119,17 @@ export function sampleProcesses(pids: readonly number[]): ProcessSample {
 export const hasBusyThread = (pids: readonly number[]): boolean =>
   pids.some((pid) => readProcFolder(`/proc/${pid}/task`).some(({ state }) => /^[RD]/.test(state)));
 
+/** Returns a function that tells whether the processes have worked since its last call. Only Linux can deny that. */
+export function watchWork(listIds: () => number[]): () => boolean {
+  if (process.platform !== "linux") return () => true;
+  let { usage } = sampleProcesses(listIds());
+  return () => {
+    const earlier = usage;
+    ({ usage } = sampleProcesses(listIds()));
+    return usage !== earlier || hasBusyThread(listIds());
+  };
+}
+
 /** A signal to the group would also find zombies, which some containers never reap. */
 export const isGroupAlive = (leader: number): boolean =>
   listProcesses().some(({ group, state }) => group === leader && !/^[ZX]/.test(state));

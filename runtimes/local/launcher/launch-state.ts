@@ -1,0 +1,79 @@
+/**
+ * The states of one start of a local process. Pure.
+ *
+ *     preparing ──► running ──► ended
+ *         └───────────────────────┘
+ *
+ * The cluster's requests can arrive in any of them, so each state also has what has been asked of the process.
+ */
+
+interface LaunchRequests {
+  /** `signalled` means that the stop signal has been sent. */
+  readonly stop: "none" | "signalled" | "killed";
+  /** Whether a fault asks for a freeze. */
+  readonly isFrozen: boolean;
+  /** How many final saves are in progress. Each suspends a freeze. */
+  readonly finalSaves: number;
+  /** What kept the process from starting, or made mockube stop it. */
+  readonly failure?: Error | undefined;
+}
+
+type LaunchStage<Environment, Process> =
+  | { readonly name: "preparing"; readonly environment?: Environment | undefined; readonly process?: undefined }
+  | { readonly name: "running"; readonly environment: Environment; readonly process: Process }
+  | {
+      readonly name: "ended";
+      readonly hasRun: boolean;
+      readonly environment?: undefined;
+      readonly process?: undefined;
+    };
+
+export type LaunchState<Environment, Process> = LaunchRequests & LaunchStage<Environment, Process>;
+
+export type LaunchEvent<Environment, Process> =
+  | { readonly type: "prepared"; readonly environment: Environment }
+  | { readonly type: "started"; readonly process: Process }
+  | { readonly type: "exited" | "signalled" | "killed" | "finalSaveBegun" | "finalSaveEnded" }
+  | { readonly type: "freeze"; readonly isFrozen: boolean }
+  | { readonly type: "failed"; readonly error: Error };
+
+type AnyLaunchState = LaunchState<unknown, unknown>;
+
+export const PREPARING = { name: "preparing", stop: "none", isFrozen: false, finalSaves: 0 } as const;
+
+export const hasRun = (state: AnyLaunchState): boolean =>
+  state.name === "ended" ? state.hasRun : state.name === "running";
+
+/** Whether the process runs, and has not been asked to stop. */
+export const isServing = ({ name, stop }: AnyLaunchState): boolean => name === "running" && stop === "none";
+
+export const mustBeFrozen = ({ isFrozen, finalSaves, stop }: AnyLaunchState): boolean =>
+  isFrozen && finalSaves === 0 && stop !== "killed";
+
+/** Returns the same state for an event that does not apply to it. */
+export function nextLaunchState<Environment, Process>(
+  state: LaunchState<Environment, Process>,
+  event: LaunchEvent<Environment, Process>,
+): LaunchState<Environment, Process> {
+  switch (event.type) {
+    case "prepared":
+      return state.name === "preparing" ? { ...state, environment: event.environment } : state;
+    case "started":
+      if (state.name !== "preparing" || !state.environment) return state;
+      return { ...state, name: "running", environment: state.environment, process: event.process };
+    case "exited":
+      return { ...state, name: "ended", hasRun: hasRun(state), environment: undefined, process: undefined };
+    case "signalled":
+      return state.stop === "none" ? { ...state, stop: "signalled" } : state;
+    case "killed":
+      return { ...state, stop: "killed" };
+    case "freeze":
+      return { ...state, isFrozen: event.isFrozen };
+    case "finalSaveBegun":
+      return { ...state, finalSaves: state.finalSaves + 1 };
+    case "finalSaveEnded":
+      return { ...state, finalSaves: state.finalSaves - 1 };
+    case "failed":
+      return state.failure ? state : { ...state, failure: event.error };
+  }
+}
