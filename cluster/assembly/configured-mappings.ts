@@ -4,11 +4,11 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { toReference } from "../../api/machinery/image-reference.js";
 import { inEnglish } from "../../client/explanations/phrase.js";
-import { databaseOfName } from "../../containers/databases/index.js";
 import { explainHold } from "../../kubelet/pod/hold.js";
 import { findOuterIds } from "../../runtimes/common/user-ids.js";
 import type { ProcessLauncher } from "../../runtimes/local/launcher/index.js";
 import {
+  databaseOfMapping,
   describeDefaultNetwork,
   hasDefaultNetwork,
   type ImageMapping,
@@ -23,13 +23,14 @@ import type { PlaneWith } from "../plane/types.js";
 import { PROGRAMS_CONFIG_FILE, readMappedImages } from "../state/mapped-images-file.js";
 
 /** These are only warnings, because the program may be built before a pod needs it. */
-function* checkMapping({ image, command }: ImageMapping, cwd: string, programs: Programs = {}): Iterable<string> {
+function* checkMapping(mapping: ImageMapping, cwd: string, programs: Programs = {}): Iterable<string> {
+  const { image, command } = mapping;
   for (const name of Object.keys(programs).filter((module) =>
     findImageName(toReference(module), (matched) => matched === image),
   ))
     yield `image ${name} has both a module and a run entry, so the module is ignored`;
   try {
-    const server = !command && databaseOfName(image);
+    const server = databaseOfMapping(mapping);
     if (server) listServerPrograms(server);
     else resolveProgram(command ?? [], cwd);
   } catch (error) {
@@ -49,9 +50,10 @@ export async function findNetworkHolds(mappings: readonly ImageMapping[]): Promi
   const { tryPodNetwork } = await import("../../runtimes/local/launcher/trial.js");
   const refusal = await tryPodNetwork();
   if (!refusal) return [];
-  return onPodNetwork.map(({ image, isServer }) => ({
+  return onPodNetwork.map(({ image, isServer, server }) => ({
     image,
     isServer,
+    server,
     cause: "noPodNetwork",
     problem: refusal.withRemedies({ hasCommand: !isServer }),
   }));
@@ -96,7 +98,7 @@ export function attachConfiguredMappings(
       );
     };
     let launcher: Promise<ProcessLauncher> | undefined;
-    const link = images.attach({ ...summary, ports: mapping.ports, source: "option" }, (message) => {
+    const link = images.attach({ ...summary, ports: mapping.ports, env: mapping.env, source: "option" }, (message) => {
       launcher ??= createLauncher();
       void launcher.then((created) => created.receive(message));
     });

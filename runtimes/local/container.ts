@@ -3,6 +3,7 @@
 import { posix } from "node:path";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
+import { type BaseImage, envOfUnknownRelease } from "../../containers/databases/derived-images.js";
 import { ownProbePort } from "../../kubelet/placeholder/ports.js";
 import type { ContainerConfig, StandIn, StandInImage, VolumeFile } from "../../simulation/container/index.js";
 import { tryCall } from "../../simulation/errors.js";
@@ -24,6 +25,8 @@ export interface RunContainerState {
   readonly process: Process;
   /** Set if the container's image is mapped. */
   readonly image?: StandInImage;
+  /** Set if the mapping runs this machine's server. */
+  readonly base?: BaseImage | undefined;
   /** The VOLUMEs of a server's image. */
   readonly imageVolumes?: readonly RunMount[] | undefined;
   /** A later call adds to an earlier one. */
@@ -67,12 +70,14 @@ export const listPrograms = ({ env, files }: Process): string[] =>
   (env.get("PATH") ?? DEFAULT_PATH).split(":").flatMap((folder) => tryCall(() => files.names(folder)) ?? []);
 
 function toRunImage(state: RunContainerState, image: StandInImage): RunImage {
-  const { pod, container, config, process } = state;
+  const { pod, container, config, process, base } = state;
   const { files } = process;
   const { uid, gid } = files.user;
   const name = readUsers(files).find(({ id }) => id === uid)?.name ?? `user${uid}`;
   return {
     reference: config.image,
+    database: base?.database.image,
+    derivedFrom: base?.isDerived ? { tag: base.tag } : undefined,
     isKnown: image.isKnown,
     isResumed: config.isResumed === true,
     namespace: pod.metadata.namespace ?? "",
@@ -94,13 +99,13 @@ function toRunImage(state: RunContainerState, image: StandInImage): RunImage {
 }
 
 export function toRunContainer(state: RunContainerState): RunContainer {
-  const { pod, container, config, image, imageVolumes = [] } = state;
+  const { pod, container, config, image, base, imageVolumes = [] } = state;
   const { command = [], args = [], env, hostname, address, mounts } = config;
   return {
     pod: pod.metadata.name ?? "",
     command,
     args,
-    env: Object.fromEntries(env),
+    env: { ...(base && envOfUnknownRelease(base)), ...config.standIn?.imageEnv, ...Object.fromEntries(env) },
     hostname,
     address,
     mounts: [

@@ -33,7 +33,9 @@ export const isWriter = (container: RunContainer): boolean => listWritableVolume
 
 const REDIS_IMAGES = new Set(DATABASES.filter(({ isInMemory }) => isInMemory).map(({ image }) => image.split("/")[1]));
 const maySaveKeys = (container: RunContainer): boolean =>
-  isWriter(container) && container.image !== undefined && REDIS_IMAGES.has(baseNameOf(container.image.reference));
+  isWriter(container) &&
+  container.image !== undefined &&
+  REDIS_IMAGES.has(container.image.database?.split("/")[1] ?? baseNameOf(container.image.reference));
 
 /** The local processes of a cluster whose kubelets have stopped. */
 export interface StoppingProcesses {

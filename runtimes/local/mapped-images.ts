@@ -3,6 +3,7 @@
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
+import { findBaseImage } from "../../containers/databases/derived-images.js";
 import { resolveImage } from "../../kubelet/pod/identity.js";
 import {
   type ImageHold,
@@ -25,7 +26,7 @@ import { checkSharedClaims, sharingWorkload } from "./sharing.js";
 const MAX_PROCESSES = 50;
 
 /** What the cluster knows about a mapping. The cluster only displays the command, and the launcher runs it. */
-export interface AttachedMapping extends MappingSummary, Pick<ImageMapping, "ports"> {
+export interface AttachedMapping extends MappingSummary, Pick<ImageMapping, "ports" | "env"> {
   /** Where it comes from: the `run` option, or `mockube run --image`. */
   readonly source: "option" | "command";
 }
@@ -37,11 +38,12 @@ interface MappedImage extends AttachedMapping {
   isUsed?: boolean;
 }
 
-const summarize = ({ image, command, network, isServer }: AttachedMapping): MappingSummary => ({
+const summarize = ({ image, command, network, isServer, server }: AttachedMapping): MappingSummary => ({
   image,
   command,
   network,
   ...(isServer && { isServer }),
+  ...(server && { server }),
 });
 
 /** The ports of this machine that a container needs for itself. */
@@ -181,15 +183,16 @@ export class MappedImages {
     const onStarted = (started: StartedProgram): void => void Object.assign(standIn, started);
     const standIn: StandIn = (config, image) => (process) => {
       const podFolder = this.podFolder(pod.metadata.uid ?? "");
-      const imageVolumes = mapped.isServer && planServerVolumes(config, podFolder);
-      return this.serve(mapped, { pod, container, config, process, image, imageVolumes, onStarted });
+      const base = mapped.isServer && findBaseImage(config.image, mapped.server);
+      const imageVolumes = base && planServerVolumes(base.database, config, podFolder);
+      return this.serve(mapped, { pod, container, config, process, image, base, imageVolumes, onStarted });
     };
     mapped.isUsed = true;
     // On the host's network, only declared ports are watched.
     const isWatched = mapped.network === "pod" || referencedPorts(container).length > 0;
     const mayListen = (): boolean =>
       !isWatched || this.processesOf(pod.metadata.uid).some(({ listeningPorts }) => listeningPorts.length > 0);
-    return Object.assign(standIn, { isMappedImage: true, mapping: summarize(mapped), mayListen });
+    return Object.assign(standIn, { isMappedImage: true, mapping: summarize(mapped), imageEnv: mapped.env, mayListen });
   }
 
   private async serve(mapped: MappedImage, state: RunContainerState): Promise<number> {

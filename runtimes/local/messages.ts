@@ -31,6 +31,10 @@ export const DATA_VARIABLES = ["PGDATA", "HTTPD_PREFIX"];
 /** The additional settings that a process gets if its container's image is mapped. */
 export interface RunImage {
   readonly reference: ImageReference;
+  /** The `image` of the database's facts. It is set only if the mapping runs this machine's server. */
+  readonly database?: string | undefined;
+  /** Set if the image is not that database's own. `tag` is that of the official image, if it is known. */
+  readonly derivedFrom?: { readonly tag?: string | undefined } | undefined;
   /** Whether it is a built-in image, so that the settings below include the image's own. */
   readonly isKnown: boolean;
   /** Whether the container began before a fork, a restore or a restart, and has had its notices. */

@@ -7,20 +7,23 @@ import { mkdirSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
-import { databaseOfImage } from "../../containers/databases/index.js";
+import type { DatabaseFacts } from "../../containers/databases/database.js";
 import { removeTreeSync } from "../../host/files/remove-tree.js";
 import type { ContainerConfig } from "../../simulation/container/index.js";
 import type { RunMount } from "./messages.js";
 
 /** Creates the folders for those VOLUMEs that no volume of the pod covers. */
-export function planServerVolumes({ image, name, runId = "", mounts }: ContainerConfig, podFolder: string): RunMount[] {
+export function planServerVolumes(
+  { volumes }: DatabaseFacts,
+  { name, runId = "", mounts }: ContainerConfig,
+  podFolder: string,
+): RunMount[] {
   const runs = path.join(podFolder, `server-volumes-${name}`);
   // The last part of the ID is the restart count, which a copy of the container repeats.
   const run = path.posix.basename(runId);
   for (const earlier of unlessThrows(() => readdirSync(runs)) ?? [])
     if (earlier !== run) unlessThrows(() => removeTreeSync(path.join(runs, earlier)));
 
-  const volumes = databaseOfImage(image)?.volumes ?? [];
   return volumes
     .filter((file) => !mounts.some((mount) => isWithin(file, mount.path)))
     .map((file) => {

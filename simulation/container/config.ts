@@ -184,6 +184,8 @@ export interface StandIn {
   /** Set if the program stands for the process of a mapped image. It must call `ContainerConfig.onLaunched`. */
   readonly isMappedImage?: boolean;
   readonly mapping?: MappingSummary;
+  /** The variables that the mapping gives the image. They may be secrets. */
+  readonly imageEnv?: Readonly<Record<string, string>> | undefined;
   /** What a mapped image's process runs, once it has started. Variables are not expanded. */
   commandLine?: readonly string[];
   /** The release of the machine's server, if the image's tag names another one. */
@@ -215,10 +217,12 @@ export interface MappingSummary {
   readonly network: "host" | "pod";
   /** Set if the mapping has no command, and runs this machine's server with the image's entry point. */
   readonly isServer?: true;
+  /** The official image on which the mapped one is built, if the mapping names it. */
+  readonly server?: string | undefined;
 }
 
 /** A mapped image whose program cannot run in this cluster. Nothing else starts in its containers. */
-export type ImageHold = Pick<MappingSummary, "image" | "isServer"> &
+export type ImageHold = Pick<MappingSummary, "image" | "isServer" | "server"> &
   (
     | { readonly cause: "keptWithoutMapping" | "forkOfHostNetwork" | "forkOfRunCommand" }
     /** `problem` has the machine's error and its remedy. */

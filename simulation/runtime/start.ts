@@ -33,12 +33,16 @@ const CPU_PERIOD_MICROSECONDS = 100_000;
 const DEFAULT_TERMINAL_SIZE = { columns: 80, rows: 24 };
 
 /** Builds the container's environment variables, in the order that containerd sets them. */
-const buildEnvironment = ({ env, hostname, tty }: ContainerConfig, image: Image, home: string): Map<string, string> =>
+const buildEnvironment = (
+  { env, hostname, tty, standIn }: ContainerConfig,
+  image: Image,
+  home: string,
+): Map<string, string> =>
   new Map([
     ["PATH", DEFAULT_PATH],
     ["HOSTNAME", hostname],
     ...(tty ? [["TERM", "xterm"] as const] : []),
-    ...Object.entries(image.env ?? {}),
+    ...Object.entries({ ...image.env, ...standIn?.imageEnv }),
     ["HOME", image.env?.HOME ?? home],
     ...env,
   ]);

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { PODS, type Pod } from "../../../client/api.js";
 import { statusesOf } from "../../../kubelet/pod/spec.js";
-import type { ImageMapping } from "../../../runtimes/local/mapping.js";
+import { type ImageMapping, withoutEnvValues } from "../../../runtimes/local/mapping.js";
 import type { FlagValues } from "../../options/flags/types.js";
 import type { ControlPlane } from "../../plane/types.js";
 import { writeFileAtomic } from "../../state/atomic-write.js";
@@ -18,7 +18,7 @@ export async function saveProgramsConfig(
   flags: FlagValues = {},
 ): Promise<string | undefined> {
   if (mappings.length === 0) return undefined;
-  const run = mappings.map((mapping) => ({ ...mapping, cwd: path.resolve(mapping.cwd ?? "") }));
+  const run = mappings.map((mapping) => ({ ...withoutEnvValues(mapping), cwd: path.resolve(mapping.cwd ?? "") }));
   const file = path.join(folder, PROGRAMS_CONFIG_FILE);
   await writeFileAtomic(file, `${JSON.stringify({ ...flags, run }, undefined, 2)}\n`);
   return file;

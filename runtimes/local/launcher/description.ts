@@ -4,7 +4,7 @@ import type { UserIds } from "../../common/user-ids.js";
 import type { ImageMapping } from "../mapping.js";
 import type { RunContainer, ShownCommand } from "../messages.js";
 
-export interface RunSettings extends Omit<ImageMapping, "image"> {
+export interface RunSettings extends Omit<ImageMapping, "image" | "server" | "env"> {
   readonly cwd: string;
   /** The API server's URL. */
   readonly server: string;

@@ -4,7 +4,6 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import type { Socket } from "node:net";
 import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
-import { databaseOfImage } from "../../../containers/databases/index.js";
 import { readHead } from "../../../host/files/read-head.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { UserError } from "../../../host/user-error.js";
@@ -40,7 +39,7 @@ import { type ClusterNetworkAccess, connectToMachine, openPodNetwork, type PodNe
 import { type OutputHandler, startProcess, type UserProcess } from "./process.js";
 import { findRedisSettings, type RedisSettings } from "./redis-save.js";
 import { describeServer } from "./servers/describe.js";
-import { findServer, type InstalledServer } from "./servers/find.js";
+import { findMappedServer, type InstalledServer } from "./servers/find.js";
 
 export interface RunEnvironment extends Pick<LocalDescription, "shown" | "stopSignal"> {
   /** Returns why the command must be simulated, or undefined if all of the container's must. */
@@ -221,14 +220,6 @@ async function withStartFolder<T>(
   }
 }
 
-async function findMappedServer(
-  { image }: RunContainer,
-  { command }: RunSettings,
-): Promise<InstalledServer | undefined> {
-  const server = image && !command ? databaseOfImage(image.reference) : undefined;
-  return server && findServer(server, image?.reference.tag);
-}
-
 function describeProcess(start: LocalStart, server: InstalledServer | undefined): LocalDescription {
   const { image } = start.container;
   if (!image) return describeWorkload(start);
@@ -241,7 +232,7 @@ export async function prepareRunEnvironment(
   cluster: ClusterNetworkAccess,
 ): Promise<RunEnvironment> {
   if (!existsSync(settings.cwd)) throw new UserError(`the folder ${settings.cwd} does not exist`);
-  const server = await findMappedServer(container, settings);
+  const server = await findMappedServer(container.image);
   const argv = server ? [server.program] : resolveProgram(settings.command ?? [], settings.cwd);
   refuseCrlfScript(argv[0]);
   // Files such as the pod's resolv.conf apply only on the pod's network.

@@ -5,6 +5,7 @@ import { isWithin } from "../../../api/machinery/paths.js";
 import { pointToKubeconfig } from "../../../client/kubeconfig/variables.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "../../../dns/domain.js";
 import { readResolvConf } from "../../common/resolv-conf.js";
+import { HOST_VARIABLES } from "../mapping.js";
 import type { RunContainer } from "../messages.js";
 
 /**
@@ -39,9 +40,6 @@ export function prefixMountPaths(
     mounts.some((mount) => isWithin(file, mount)) ? path.join(root, file) : file;
   return text.replace(mayBeScript ? PATH_IN_SCRIPT : ABSOLUTE_PATH, prefix);
 }
-
-/** Variables that keep the host's values, because the container's values refer to files in its image. */
-const HOST_VARIABLES = ["PATH", "HOME", "LD_LIBRARY_PATH"];
 
 export interface ProcessEnvOptions {
   /** The folder below which each volume appears at its mount path. */

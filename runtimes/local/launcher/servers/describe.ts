@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import path from "node:path";
+import { repositoryOf } from "../../../../api/machinery/image-reference.js";
 import { isWithin } from "../../../../api/machinery/paths.js";
 import { unlessThrows } from "../../../../api/machinery/unless-throws.js";
 import { withoutGuardVariables } from "../../../../client/kubeconfig/guards.js";
@@ -16,7 +17,7 @@ import { hidePaths, listHiddenPaths, replacementOf } from "../machine-databases.
 import { viewForManifestCommand } from "../machine-view.js";
 import { describePodContext, isInVolume, ownFile, ownFileOnHost } from "../pod-context.js";
 import { describePrivateFiles } from "../private-files.js";
-import { type InstalledServer, matchesTag } from "./find.js";
+import { type InstalledServer, matchesTag, officialTagOf } from "./find.js";
 import { buildServerScript } from "./scripts.js";
 
 const ENTRY_POINT = "docker-entrypoint.sh";
@@ -63,7 +64,7 @@ function chooseCommand(start: LocalStart, server: InstalledServer, ownPrograms: 
 export function describeServer(start: LocalStart, image: RunImage, server: InstalledServer): LocalDescription {
   const { container, folder, volumes } = start;
   const { product, release } = server;
-  const { tag = "" } = image.reference;
+  const tag = officialTagOf(image);
   const bash = findProgram("bash", TOOL_PATH);
   if (!bash) throw new UserError(`the entry point for this machine's ${product} needs bash`);
 
@@ -88,6 +89,9 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
   const otherRelease = matchesTag(release, tag) ? undefined : `${product} ${release}`;
   const note =
     otherRelease && `the tag ${tag} names another release than this machine's ${otherRelease}, which runs in its place`;
+  const derivedNote =
+    image.derivedFrom &&
+    `this machine's ${product} ${release} starts as in the official image, without the files and the command that the Dockerfile of ${repositoryOf(image.reference)} may add`;
   const script = buildServerScript(server, realpathSync(bash), {
     program,
     unshare: view.paths.reach(findProgram("unshare", TOOL_PATH) ?? "unshare"),
@@ -95,7 +99,7 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     folder: ownFile(start, "server"),
     mountPaths: volumes.map((volume) => volume.path),
     variables: Object.keys(container.env),
-    note,
+    note: [derivedNote, note].filter(Boolean).join("; "),
   });
   const aliases = [...server.programs, ...(server.toolNames ?? []), ...USER_PROGRAMS];
   const ownFiles: GeneratedFile[] = [
@@ -114,7 +118,7 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     LANG: hasEnglishLocale() ? "en_US.utf8" : "C.UTF-8",
     TZ: "UTC",
     ...server.envOf?.(imageRelease),
-    ...image.dataFolders,
+    ...(image.derivedFrom ? {} : image.dataFolders),
   });
   const account = {
     ...(image.user?.uid ? image.user : { uid: server.user.uid, gid: server.user.uid }),
@@ -140,7 +144,7 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     isolatesProcesses: true,
     isManifestCommand: true,
     staysInCluster: true,
-    stopSignal: server.stopSignal && !image.isKnown ? `SIG${server.stopSignal}` : undefined,
+    stopSignal: server.stopSignal && (image.derivedFrom || !image.isKnown) ? `SIG${server.stopSignal}` : undefined,
     statusFile: ownFile(start, "server/status"),
     unfinishedSetupFile: ownFileOnHost(folder, "server/unfinished-setup"),
     redisSettingsFile: server.isInMemory ? ownFileOnHost(folder, "server/save-with") : undefined,

@@ -3,9 +3,11 @@
 import { realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import type { DatabaseFacts } from "../../../../containers/databases/database.js";
+import { DATABASES } from "../../../../containers/databases/index.js";
 import { UserError } from "../../../../host/user-error.js";
 import { runCommand } from "../../../common/commands.js";
 import { findProgram } from "../../../common/tools.js";
+import type { RunImage } from "../../messages.js";
 import { listServerPrograms, missingServerError } from "../../resolve-program.js";
 
 export interface InstalledServer extends DatabaseFacts {
@@ -55,4 +57,13 @@ export async function findServer(server: DatabaseFacts, tag = ""): Promise<Insta
   const chosen = installed.find(({ release }) => matchesTag(release, server.seriesOf(tag))) ?? installed.at(0);
   if (chosen) return { ...chosen, entryPoint: (await server.loadEntryPoint()).default };
   throw outputs.find((output) => output.status === "rejected")?.reason ?? missingServerError(server);
+}
+
+/** The tag of the official image that a container's image is, or is built on. */
+export const officialTagOf = ({ reference, derivedFrom }: RunImage): string => (derivedFrom ?? reference).tag ?? "";
+
+/** Resolves to undefined unless the image's mapping runs a server. */
+export async function findMappedServer(image: RunImage | undefined): Promise<InstalledServer | undefined> {
+  const database = DATABASES.find((each) => each.image === image?.database);
+  return image && database && findServer(database, officialTagOf(image));
 }

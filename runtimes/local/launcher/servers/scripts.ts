@@ -16,7 +16,7 @@ export interface ScriptFacts {
   /** The names of the container's variables. */
   readonly variables: readonly string[];
   /** What to log before the server starts. */
-  readonly note: string | undefined;
+  readonly note: string;
 }
 
 /** The name by which the script is called chooses what it does. */
@@ -37,7 +37,7 @@ export function buildServerScript(server: InstalledServer, bash: string, facts: 
     unshare: facts.unshare,
     server_uid: String(server.user.uid),
     own_folder: facts.folder,
-    note: facts.note ?? "",
+    note: facts.note,
     seed_file: SEED_FILE,
     file_variables: facts.variables
       .flatMap((name) => /^(.*)_FILE$/.exec(name)?.[1] ?? [])
