@@ -4,7 +4,7 @@ import type { ImageReference } from "../../api/machinery/image-reference.js";
 import type { DatabaseFacts } from "../../containers/databases/database.js";
 import { findBaseImage, parseServer } from "../../containers/databases/derived-images.js";
 import { databaseOfName } from "../../containers/databases/index.js";
-import type { MappingSummary } from "../../simulation/container/index.js";
+import type { MappingSummary } from "../../containers/contract/index.js";
 import { findImageName } from "../../simulation/modules/names.js";
 
 /** A program of this machine that runs in place of an image. */
