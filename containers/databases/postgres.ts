@@ -28,7 +28,7 @@ function layoutOf({ tag = "", digest }: ImageReference): DataLayout | undefined 
   };
 }
 
-export const NO_PASSWORD_ERROR = `Error: DatabaseFacts is uninitialized and superuser password is not specified.
+export const NO_PASSWORD_ERROR = `Error: Database is uninitialized and superuser password is not specified.
        You must specify POSTGRES_PASSWORD to a non-empty value for the
        superuser. For example, "-e POSTGRES_PASSWORD=password" on "docker run".
 
