@@ -347,7 +347,8 @@ export function createClusterHandle(
   const { client, informers } = plane.api;
   const { clock, activity } = plane.time;
   const { why } = plane.evidence;
-  const callable: Callable = { lifecycle: plane.lifecycle, callOrder: plane.time.callOrder };
+  const passive: Callable = { lifecycle: plane.lifecycle, callOrder: plane.time.callOrder };
+  const callable: Callable = { ...passive, wake: plane.components.pods?.launchers.wake };
   const connection = adminConnection(config, port);
   const kubeconfig = renderKubeconfig(connection);
   const forkShutdown = plane.start.kind === "fork" ? plane.lifecycle.shutdown : undefined;
@@ -414,7 +415,7 @@ export function createClusterHandle(
     }),
     requests: createRequestsHandle(plane),
     fork: (options) => forkCluster(plane, readForkOptions(options)),
-    ...abortedByStop(callable, { settle: () => activity.whenIdle() }),
+    ...abortedByStop(passive, { settle: () => activity.whenIdle() }),
     ...guardMethods(callable, {
       why,
       snapshot: () => snapshotCluster(plane).finally(() => plane.time.callOrder.catchUp()),

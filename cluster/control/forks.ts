@@ -1,5 +1,6 @@
 /** Forks for HTTP and gRPC clients. Forks expire when idle, because a client may be killed before it deletes them. */
 
+import { type ForkOptions } from "../options/fork.js";
 import { createShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { renderKubeconfig } from "../../client/kubeconfig/index.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
@@ -65,7 +66,7 @@ export function forkRoutes(plane: ControlPlane): ControlEndpoints {
   const createLeasedFork = async (
     idleMs: number,
     via: string | undefined,
-    seed: number | undefined,
+    options: ForkOptions,
     signal: AbortSignal,
   ): Promise<ForkInfo> => {
     const shutdown = createShutdownStack();
@@ -81,7 +82,7 @@ export function forkRoutes(plane: ControlPlane): ControlEndpoints {
     shutdown.add(lease.cancel);
 
     try {
-      const fork = await createFork(plane, { seed }, { forkCounter, hold: lease.hold });
+      const fork = await createFork(plane, options, { forkCounter, hold: lease.hold });
       shutdown.add(() => fork.cluster.stop());
       // `clear()` also turns request recording on. Tests inspect a fork's requests, so record them even if the parent
       // does not.
@@ -114,7 +115,8 @@ export function forkRoutes(plane: ControlPlane): ControlEndpoints {
           const message = `the limit of ${forkCounter.size} forks has been reached: delete some with DELETE /mockube/forks?id=ID`;
           throw customError(429, "TooManyRequests", message);
         }
-        return createLeasedFork(idleMs, parseViaParameter(query), seed, signal);
+        const options = { seed, isForTest: query.get("for") === "test" };
+        return createLeasedFork(idleMs, parseViaParameter(query), options, signal);
       },
     },
     "DELETE forks": {

@@ -1,5 +1,7 @@
-/** Names what a fork or a snapshot cannot keep of simulated containers and of faults, and says what to do. */
+/** Names what a fork or a snapshot cannot keep of containers and of faults, and says what to do. */
 
+import { type LocalProcess } from "../../runtimes/local/local-process.js";
+import { DATABASES } from "../../containers/databases/index.js";
 import type { RerunReason } from "../../containers/contract/index.js";
 import type { PodLoss } from "../../kubelet/containers/container-access.js";
 import { CARRIED_FILE_LIMITS } from "../../simulation/files/quota.js";
@@ -40,9 +42,29 @@ function describeLoss({ pod, container, loss }: PodLoss): string {
   }
 }
 
+/** A local program starts again in every copy. Only what that repeats or loses is named. */
+function describeProgramLosses({ description, owner, listeningPorts, stoppedServer, hasStartScript }: LocalProcess): string[] {
+  const { image, pod } = description;
+  const place = `container ${image?.container} of pod ${image?.namespace}/${pod}`;
+  const database = DATABASES.find((facts) => facts.image === image?.database);
+  const losses: string[] = [];
+  if (database?.crashLoss && listeningPorts.length > 0 && !stoppedServer)
+    losses.push(
+      `${database.product} in ${place} is copied while it runs, so it will start as after a crash ${IN_COPY}: ${database.crashLoss}`,
+    );
+  // Unfinished work has a notice of its own.
+  if (hasStartScript && !owner.config.isExpectedToExit)
+    losses.push(
+      `${place} will run its start script again ${IN_COPY}. Move a step that must run only once to an init container or a Job`,
+    );
+  return losses;
+}
+
 export function describeContainerLosses({ config, components }: PlaneWith<"config" | "components">): string[] {
   if (launcherSettings(config.options).omitsInterruptedWork) return [];
-  return [...new Set(components.pods?.kubelet.containerAccess.listLosses().map(describeLoss))];
+  const simulated = components.pods?.kubelet.containerAccess.listLosses().map(describeLoss) ?? [];
+  const local = components.pods?.mappedImages.listCopiedProcesses().flatMap(describeProgramLosses) ?? [];
+  return [...new Set([...simulated, ...local])];
 }
 
 /** The state of a node is in the API, and a kill is over at once. A restore leaves the API server and its faults alone. */

@@ -42,7 +42,7 @@ export const forkCluster = async (origin: ControlPlane, options: ForkOptions): P
  */
 export const createFork = (origin: ControlPlane, options: ForkOptions, forkLease?: ForkLease): Promise<Fork> =>
   origin.time.callOrder.run(() =>
-    whenCopyable(origin, (copyVolumes) => startFork(origin, options, forkLease, copyVolumes)),
+    whenCopyable(origin, (copyVolumes) => startFork(origin, options, forkLease, copyVolumes), { stopsServers: options.isForTest }),
   );
 
 async function startFork(

@@ -9,6 +9,8 @@ export interface Stoppable {
 
 export interface Callable extends Stoppable {
   readonly callOrder: CallOrder;
+  /** Ends a hibernation, because the call may wait for a local program. */
+  readonly wake?: (() => void) | undefined;
 }
 
 /**
@@ -35,6 +37,7 @@ export function onClientLeft(signal: AbortSignal | undefined, listener: () => vo
  */
 export async function guardCall<T>(cluster: Callable, call: () => Promise<T>, graceMs = GRACE_MS): Promise<T> {
   assertRunning(cluster);
+  cluster.wake?.();
   let timer: NodeJS.Timeout | undefined;
   let unsubscribe = (): void => {};
   const stopped = new Promise<never>((_, reject) => {

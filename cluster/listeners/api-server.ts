@@ -39,7 +39,11 @@ export function httpServerOptions(
   return {
     audit: plane.api.externalAudit,
     faults: plane.api.faults.requests,
-    delayRequest: (request) => delayHttpRequest(plane, request),
+    delayRequest(request) {
+      // The client may be waiting for something that a hibernating program would do.
+      plane.components.pods?.launchers.wake();
+      return delayHttpRequest(plane, request);
+    },
     streamingRuntime: pods
       ? {
           ...pods.apiServerRuntime,

@@ -198,6 +198,7 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
     activity: plane.time.activity,
     outsideClients: plane.time.outsideClients,
     callOrder: plane.time.callOrder,
+    wake: pods?.launchers.wake,
     startupGate: plane.time.startupGate,
     settle: (withinMs) => waitForIdle(plane, withinMs),
   };

@@ -8,6 +8,11 @@ export interface ForkOptions {
    * so all forks of an unchanged cluster generate the same names.
    */
   readonly seed?: number;
+  /**
+   * Set by the test helpers, which own the cluster that they fork, and so may stop its servers.
+   * @internal
+   */
+  readonly isForTest?: boolean;
 }
 
 /** `mockube explore` adds settings to its fork, which the forks of that fork inherit. */
@@ -18,7 +23,12 @@ export function readForkOptions(options: unknown): InternalForkOptions {
   // Jest's objects have another realm's prototype.
   const prototype: unknown = isObject(options) && Object.getPrototypeOf(options);
   if (!prototype || Object.getPrototypeOf(prototype) !== null) return {};
-  validateCallOptions("fork", options, { seed: { expected: "a non-negative integer", isValid: isNonNegativeInteger } });
-  const { seed, [LAUNCHER_SETTINGS]: settings } = options as InternalForkOptions;
-  return { ...(!isUnset("seed", seed) && { seed: Number(seed) }), ...(settings && { [LAUNCHER_SETTINGS]: settings }) };
+  const { isForTest, [LAUNCHER_SETTINGS]: settings, ...documented } = options as InternalForkOptions;
+  validateCallOptions("fork", documented, { seed: { expected: "a non-negative integer", isValid: isNonNegativeInteger } });
+  const { seed } = documented;
+  return {
+    ...(!isUnset("seed", seed) && { seed: Number(seed) }),
+    ...(isForTest && { isForTest }),
+    ...(settings && { [LAUNCHER_SETTINGS]: settings }),
+  };
 }

@@ -39,20 +39,47 @@ export function notifyOnce({ config, components: { pods } }: PlaneWith<"config" 
   pods?.reportedCopyNotices.add(notice);
 }
 
+/** Real containers cannot be held still for long, and would see their databases go. */
+async function hibernate(plane: PlaneWith<"config" | "storage" | "components">): Promise<void> {
+  const { pods } = plane.components;
+  if (!pods?.launchers.needsHibernation || pods.realRuntime) return;
+  const { launchers, probePauses, copyLock } = pods;
+  const { store } = plane.storage;
+  const writes = store.watch({ prefix: "", afterRevision: store.revision, onEvents: launchers.wake });
+  probePauses.isHibernating = true;
+  await launchers.hibernate({
+    copyLock,
+    notify: (notice) => notifyOnce(plane, notice),
+    onEnd() {
+      writes.stop();
+      probePauses.isHibernating = false;
+    },
+  });
+}
+
 /** Pauses the processes that use a volume, or else any volume. Returns the function that continues them. */
 async function pauseWriters(
   plane: PlaneWith<"config" | "storage" | "components">,
   volume: string | undefined,
+  stopsServers = false,
 ): Promise<() => void> {
   if (!plane.components.pods) return () => {};
   const { probePauses, launchers, realRuntime } = plane.components.pods;
   const probes = probePauses.begin();
   await probes;
+  if (stopsServers) await hibernate(plane);
   return pauseTogether([
     launchers.pause(volume ?? plane.storage.folder, volume === undefined, (notice) => notifyOnce(plane, notice)),
     realRuntime?.pause(volume),
     probes,
   ]);
+}
+
+interface CopyTerms {
+  /** Returns a new folder on the file system of the copy. */
+  readonly createScratch?: () => string;
+  /** Set for the base cluster of tests, which then hibernates (`runtimes/local/hibernation.ts`). */
+  readonly stopsServers?: boolean | undefined;
 }
 
 interface CopySteps<T> {
@@ -111,12 +138,12 @@ async function copyRealFiles<T>(
 function copyPaused<T>(
   plane: PlaneWith<"config" | "storage" | "components" | "lifecycle">,
   volume: string | undefined,
-  steps: Pick<CopySteps<T>, "createScratch" | "whenReady" | "copy">,
+  steps: Pick<CopySteps<T>, "createScratch" | "whenReady" | "copy"> & Pick<CopyTerms, "stopsServers">,
 ): Promise<{ readonly result: Promise<T> }> {
   const copy = () =>
     copyRealFiles(plane, {
       ...steps,
-      pause: () => pauseWriters(plane, volume).catch(toApiError),
+      pause: () => pauseWriters(plane, volume, steps.stopsServers).catch(toApiError),
       listFolders: () => (volume ? [volume] : listVolumeFolders(plane.storage.folder)),
     });
   return plane.components.pods ? plane.components.pods.copyLock(copy) : copy();
@@ -125,13 +152,13 @@ function copyPaused<T>(
 /**
  * Calls `copy` for a fork or snapshot, which must copy the files synchronously. It gets the function for that, unless
  * Node's own is enough. Then it is called at once, or after the restore, the first starts and the commands that are in progress.
- * `createScratch` returns a new folder on the file system of the copy.
  */
 export async function whenCopyable<T>(
   plane: ControlPlane,
   copy: (copyTree?: CopyTree) => T | Promise<T>,
-  createScratch = () => plane.config.realImages?.reservePath() ?? reserveTempPath(),
+  terms: CopyTerms = {},
 ): Promise<T> {
+  const { createScratch = () => plane.config.realImages?.reservePath() ?? reserveTempPath(), stopsServers } = terms;
   const { lifecycle } = plane;
   const isClosed = (): boolean => lifecycle.isStopping;
   while (plane.copies.pendingRestore) await plane.copies.pendingRestore;
@@ -146,7 +173,7 @@ export async function whenCopyable<T>(
   if (rest) {
     await rest;
     // A restore that has begun meanwhile starts programs again.
-    if (plane.copies.pendingRestore) return whenCopyable(plane, copy, createScratch);
+    if (plane.copies.pendingRestore) return whenCopyable(plane, copy, terms);
   }
   // Restoring such a snapshot would delete the volumes, once they are back.
   const missingVolumes = adviseOnMissingVolumes(plane, "A fork or snapshot would be incomplete");
@@ -157,7 +184,7 @@ export async function whenCopyable<T>(
   const whenReady = (): Promise<void> =>
     awaitFirstStarts(plane, createWaitTerms(plane.time, isClosed, 0)).then(whenProcessesRest);
   const { result } = await plane.copies.restoreLock(() =>
-    copyPaused(plane, undefined, { createScratch, whenReady, copy }),
+    copyPaused(plane, undefined, { createScratch, whenReady, copy, stopsServers }),
   );
   return result;
 }

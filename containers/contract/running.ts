@@ -75,6 +75,8 @@ export interface ShutdownTerms {
 /** The process of a real container or a local program, as its kubelet sees it. */
 export interface ContainerProcess extends ObservedProcess {
   readonly control?: ProcessControl | undefined;
+  /** Whether a local process has a connection to another program, as a replica has to its primary. */
+  isClient?(): boolean;
   /** Offers a local process to the cluster's stop. If that takes it, its container must last until the process exits. */
   offerToStop?(terms: ShutdownTerms): boolean;
 }

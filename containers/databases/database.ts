@@ -77,6 +77,8 @@ export interface DatabaseFacts {
   seriesOf(release: string): string;
   /** Files in the data directory that the real server writes, and mockube's simulated one does not. */
   readonly realFiles: readonly string[];
+  /** What a copy of its files loses if the server is running. It completes a sentence about the server. */
+  readonly crashLoss?: string;
   readonly isSql?: true;
   /** Set if the server keeps its data and its settings in memory, and so reads its password at each start. */
   readonly isInMemory?: true;

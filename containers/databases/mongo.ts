@@ -16,6 +16,7 @@ export const MONGO = {
     role: { pattern: /--configsvr\b|\bclusterRole["']?: *["']?configsvr\b/, dataDirectory: "/data/configdb" },
   }),
   seriesOf: firstTwoNumbersOf,
+  crashLoss: "its estimated counts and sizes of collections may be wrong",
   realFiles: ["WiredTiger.turtle"],
   fileVariables: /^MONGO_INITDB_ROOT_(?:USERNAME|PASSWORD)$/,
   installation: {

@@ -66,6 +66,7 @@ export const POSTGRES = {
   layoutOf,
   seriesOf: (release) => (release.startsWith("9") ? firstTwoNumbersOf(release) : release.split(".")[0]),
   realFiles: ["global/pg_control"],
+  crashLoss: "its unlogged tables will be empty, and its sequences will skip numbers",
   isSql: true,
   fileVariables: /^POSTGRES_(?:DB|USER|PASSWORD|INITDB_ARGS)$/,
   overTcp: { PGHOST: "localhost" },

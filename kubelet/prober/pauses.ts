@@ -10,6 +10,8 @@ const MAX_ATTEMPTS = 3;
 export class ProbePauses {
   /** While this is set, no probe kills a container. The signal that stops the cluster may have ended its program. */
   isClusterStopping = false;
+  /** While this is set, local programs are not probed. They are suspended or stopped, and a probe would wake them. */
+  isHibernating = false;
   /** How many pauses have begun. */
   private count = 0;
   private ended: Promise<void> | undefined;

@@ -7,7 +7,7 @@ export interface ProbeResult extends Pick<ProbeFailure, "closed"> {
    * `unknown` means that the result depends on something that is not simulated, and counts as success. `error` means
    * that the probe could not be run, and counts as neither success nor failure.
    */
-  readonly result: "success" | "failure" | "unknown" | "error";
+  readonly result: "success" | "failure" | "unknown" | "error" | "skipped";
   readonly output: string;
   /** Set for a success that gets a ProbeWarning Event. */
   readonly isWarning?: true;

@@ -116,6 +116,7 @@ export function applyResult(
   const name = PROBE_NAME[type];
   const events: PodEvent[] = [];
   worker.refusedAt = result.isRefused ? attempt.listenCount : undefined;
+  if (result.result === "skipped") return events;
 
   if (result.result === "success" || result.result === "unknown") {
     if (result.isWarning) events.push(createProbeWarningEvent(container, name, result.output));

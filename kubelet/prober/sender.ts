@@ -60,6 +60,7 @@ export class ProbeSender {
   private async sendInTurn(target: HandlerTarget, probe: Probe): Promise<ProbeResult> {
     const { container, running } = target;
     const { program } = container;
+    if (this.pauses?.isHibernating && program?.hasRealProcess) return { result: "skipped", output: "" };
     if (probe.exec && program?.hasRealProcess && !program.firstListen)
       return probeStartingProcess(target, probe, program);
     if (probe.exec) return runProbe(target, probe);

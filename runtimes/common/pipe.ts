@@ -31,7 +31,7 @@ function divertWriteErrors(socket: Socket, onError: (error: NodeJS.ErrnoExceptio
   socket._final = (done) => final.call(socket, divert(done));
 }
 
-function pipeOneWay(from: Duplex, to: Duplex): void {
+function pipeOneWay(from: Duplex, to: Duplex): () => void {
   const isPlainSocket = from instanceof Socket && !("encrypted" in from);
   let failure: NodeJS.ErrnoException | null = from.errored;
   from.allowHalfOpen = true;
@@ -70,6 +70,7 @@ function pipeOneWay(from: Duplex, to: Duplex): void {
   };
   if (from.closed) process.nextTick(onClose);
   else from.on("close", onClose).pipe(to, { end: false });
+  return () => void from.off("end", onEnd).off("close", onClose).unpipe(to);
 }
 
 function afterWrites(connection: Duplex, next: () => void): void {
@@ -77,8 +78,13 @@ function afterWrites(connection: Duplex, next: () => void): void {
   else connection.write(NOTHING, next);
 }
 
-/** Pipes two connections to each other, including half-closes and resets, which follow the data that preceded them. */
-export function pipeBothWays(first: Duplex, second: Duplex): void {
-  pipeOneWay(first, second);
-  pipeOneWay(second, first);
+/**
+ * Pipes two connections to each other, including half-closes and resets, which follow the data that preceded them.
+ * Returns a function that separates them again, without closing either.
+ */
+export function pipeBothWays(first: Duplex, second: Duplex): () => void {
+  const directions = [pipeOneWay(first, second), pipeOneWay(second, first)];
+  return () => {
+    for (const separate of directions) separate();
+  };
 }

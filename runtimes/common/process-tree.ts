@@ -116,7 +116,7 @@ export function sampleProcesses(pids: readonly number[]): ProcessSample {
 }
 
 /** Whether a thread runs or waits for a disk. Works only on Linux. */
-export const hasBusyThread = (pids: readonly number[]): boolean =>
+const hasBusyThread = (pids: readonly number[]): boolean =>
   pids.some((pid) => readProcFolder(`/proc/${pid}/task`).some(({ state }) => /^[RD]/.test(state)));
 
 /** Returns a function that tells whether the processes have worked since its last call. Only Linux can deny that. */
@@ -128,6 +128,16 @@ export function watchWork(listIds: () => number[]): () => boolean {
     ({ usage } = sampleProcesses(listIds()));
     return usage !== earlier || hasBusyThread(listIds());
   };
+}
+
+/** Resolves once no thread runs or waits for a disk, or after `maxMs`. Works only on Linux. */
+export async function whenProcessesIdle(listIds: () => number[], maxMs: number): Promise<void> {
+  const deadline = performance.now() + maxMs;
+  // One thread may just have handed its work to another.
+  for (let quietScans = 0; quietScans < 3 && performance.now() < deadline;) {
+    await sleep(5);
+    quietScans = hasBusyThread(listIds()) ? 0 : quietScans + 1;
+  }
 }
 
 /** A signal to the group would also find zombies, which some containers never reap. */

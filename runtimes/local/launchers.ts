@@ -3,6 +3,7 @@
  * for each `mockube run`.
  */
 
+import { Hibernation, type HibernationTerms, hasStoppableServer } from "./hibernation.js";
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { baseNameOf } from "../../api/machinery/image-reference.js";
 import { DATABASES } from "../../containers/databases/index.js";
@@ -23,6 +24,8 @@ interface LauncherTerms {
   readonly isPauseOptional: boolean;
   /** Set if it runs a server, which may have acknowledged writes that are not yet in its volumes. */
   readonly hasServers?: boolean | undefined;
+  /** Set if its processes can be reached only through the cluster, so that it knows when they are needed. */
+  readonly canHibernate?: boolean;
 }
 
 const listWritableVolumes = ({ mounts }: RunContainer): string[] =>
@@ -53,6 +56,8 @@ export class Launchers {
   private readonly abandonedVolumes = new Set<string>();
   /** Adds a launcher to the current pause. */
   private joinPause: ((link: LauncherLink) => unknown) | undefined;
+
+  private hibernation: Hibernation | undefined;
 
   /** `onVolumeUse` is called before a process with a stored volume starts. */
   constructor(private readonly onVolumeUse: () => void) {}
@@ -127,6 +132,7 @@ export class Launchers {
    * two seconds from the end of its container.
    */
   beginStop({ isGraceful }: { readonly isGraceful: boolean }): StoppingProcesses {
+    this.hibernation?.abandon();
     const links = [...this.links];
     const handedOver = new Map<RunContainer, StoppingProcess>();
     for (const [link, { namespace }] of isGraceful ? links : [])
@@ -167,6 +173,29 @@ export class Launchers {
     this.abandonedVolumes.clear();
   }
 
+  private get hibernatingLinks(): LauncherLink[] {
+    return [...this.links].flatMap(([link, { canHibernate }]) => (canHibernate ? link : []));
+  }
+
+  /** Whether `hibernate` would stop a server. */
+  get needsHibernation(): boolean {
+    const processes = this.hibernatingLinks.flatMap((link) => [...link.linkedProcesses]);
+    return !this.hibernation && processes.some(hasStoppableServer);
+  }
+
+  /** The caller must hold the lock of `terms`. */
+  async hibernate(terms: HibernationTerms): Promise<void> {
+    const onEnd = (): void => {
+      this.hibernation = undefined;
+      terms.onEnd();
+    };
+    this.hibernation = new Hibernation(this.hibernatingLinks, { ...terms, onEnd });
+    await this.hibernation.begin();
+  }
+
+  /** Ends a hibernation, if there is one. */
+  readonly wake = (): void => this.hibernation?.wake();
+
   private async saveData(notify: (notice: string) => void): Promise<void> {
     const links = [...this.links].flatMap(([link, { hasServers }]) =>
       hasServers && link.processCount > 0 ? link : [],
@@ -174,7 +203,7 @@ export class Launchers {
     const failures = await Promise.all(links.map((link) => link.saveData(maySaveKeys, { isFinal: false })));
     for (const { container, reason } of failures.flat())
       notify(
-        `pod ${container.pod} could not save its data (${reason}), so a copy lacks the writes since its last save`,
+        `pod ${container.pod} could not save its data (${reason}), so a copy lacks the writes since its last save, and any role or setting that has changed`,
       );
   }
 

@@ -13,6 +13,7 @@ import type {
   CommandRequest,
   ExecEvent,
   FromProcess,
+  HibernationStep,
   ProcessExit,
   RequestedPort,
   RequestOutcome,
@@ -45,6 +46,33 @@ export interface ProcessHandlers {
   onExit(exit: ProcessExit): void;
   connect(address: string, port: number): Promise<Duplex>;
   queryDns(query: Buffer): Promise<Uint8Array | undefined>;
+}
+
+/** A process that has not exited, as a hibernation sees it. */
+export interface LinkedProcess {
+  /** The ID that messages about it carry. */
+  readonly start: number;
+  readonly description: RunContainer;
+  readonly listeningPorts: readonly number[];
+  readonly hasSiblings: boolean;
+  /** Whether it has a connection to another program, as a replica has to its primary. */
+  readonly isClient: boolean;
+  /** Set while its server has been stopped cleanly. */
+  stoppedServer: { readonly wasClient: boolean } | undefined;
+  /** Ends the selected clients' connections, which each client notices only when it next uses its own. */
+  closeQuietly(isSelected: (from: string | undefined) => boolean): void;
+  /** Describes the container as it is now, for another start of the same run. */
+  describeAgain(): RunContainer;
+}
+
+/** Sees everything that passes between the cluster and a launcher. */
+export interface LinkInterceptor {
+  /** Returns whether the message may be sent now. */
+  maySend(message: ToProcess): boolean;
+  /** Returns whether the cluster may see the message. */
+  mayReceive(message: FromProcess): boolean;
+  /** A client has sent something on an open connection. */
+  onTraffic(from: string | undefined): void;
 }
 
 /** What the container of a local process hands over to a graceful stop. */
@@ -88,7 +116,6 @@ interface UnsavedProcess extends SaveFailure {
 }
 
 export class LauncherLink {
-  readonly send: (message: ToProcess) => void;
   /** The processes that have not exited, by their `start` ID. */
   private readonly processes = new Map<number, StartedProcess>();
   /** A callback for each client that waits to connect to a process. Passing undefined refuses the client. */
@@ -110,8 +137,25 @@ export class LauncherLink {
   /** Set during a graceful stop. Returns whether that takes the process. */
   takeOver: ((container: RunContainer, process: HandedProcess) => boolean) | undefined;
 
-  constructor(private readonly options: LauncherLinkOptions) {
-    this.send = options.send;
+  /** Set during a hibernation. */
+  interceptor: LinkInterceptor | undefined;
+  /** Each process adds itself, for as long as it serves its container. */
+  readonly linkedProcesses = new Set<LinkedProcess>();
+
+  constructor(private readonly options: LauncherLinkOptions) {}
+
+  send(message: ToProcess): void {
+    if (this.interceptor?.maySend(message) !== false) this.options.send(message);
+  }
+
+  /** Resolves to the problem, if there is one. */
+  async takeStep(start: number, type: HibernationStep): Promise<string | undefined> {
+    return (await this.request((id) => ({ type, start, id }))).problem;
+  }
+
+  /** Starts a process again whose exit the cluster has not seen. */
+  restart(process: LinkedProcess): void {
+    this.options.send({ type: "start", start: process.start, container: process.describeAgain() });
   }
 
   /** The transport of a launcher in this process. */
@@ -243,6 +287,7 @@ export class LauncherLink {
 
   /** Handles a message from the launcher. Messages about a process that has exited are ignored. */
   receive(message: FromProcess): void {
+    if (this.interceptor?.mayReceive(message) === false) return;
     const handlers = "start" in message ? this.processes.get(Number(message.start))?.handlers : undefined;
     switch (message.type) {
       case "refused":

@@ -18,7 +18,7 @@ import { recordConnection, recordDriver } from "../common/record-connection.js";
 import { type RunContainerState, type StartedProgram, toRunContainer, toRunFiles } from "./container.js";
 import { controlProcess } from "./control.js";
 import { retryWhileDropped } from "./dropped-connections.js";
-import type { LauncherLink, ProcessHandlers } from "./link.js";
+import type { LauncherLink, LinkedProcess, ProcessHandlers } from "./link.js";
 import type { ProcessExit, RunContainer, ShownCommand } from "./messages.js";
 
 export interface LocalProcessOptions {
@@ -55,15 +55,23 @@ export const stopSignalOf = ({ image }: RunContainerState): Signal => image?.sto
 const mountedFiles = ({ mounts }: ContainerConfig) =>
   mounts.map(({ source }) => (source.kind === "files" ? source.files() : undefined));
 
-export class LocalProcess {
+interface ClientConnection {
+  /** The client's address, unless it is inside the pod or has a forwarded port. */
+  readonly from: string | undefined;
+  /** Closes the process's side, and the client's side only when the client next uses it. */
+  closeQuietly(): void;
+}
+
+export class LocalProcess implements LinkedProcess {
   readonly description: RunContainer;
   /** Set once the process has started. */
   started: StartedProgram | undefined;
+  hasStartScript = false;
   listeningPorts: readonly number[] = [];
   /** Set once the cluster's stop has taken the process over. */
   isHandedOver = false;
-  /** The ID that messages about the process carry. */
-  private readonly start: number;
+  readonly start: number;
+  stoppedServer: LinkedProcess["stoppedServer"];
   private readonly timer = setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
   /** The files of each mount as they were last sent. */
   private readonly sentFiles: unknown[];
@@ -71,6 +79,8 @@ export class LocalProcess {
   /** The ports that have accepted a connection, which may be before the launcher reports them. */
   private readonly reachedPorts = new Set<number>();
   private readonly sampleWaiters: ((sample: ProcessSample | undefined) => void)[] = [];
+  private readonly clients = new Set<ClientConnection>();
+  private openConnections = 0;
   private hasOutsideSignal = false;
   private isReleased = false;
 
@@ -82,6 +92,7 @@ export class LocalProcess {
     this.description = toRunContainer(owner);
     this.sentFiles = mountedFiles(owner.config);
     this.start = options.link.start(this.description, this.createHandlers());
+    options.link.linkedProcesses.add(this);
     if (this.description.image?.hasStdin) owner.process.background(this.forwardInput());
     // The pod's later containers start in the same turn.
     setImmediate(() => this.updatePorts());
@@ -109,6 +120,7 @@ export class LocalProcess {
   /** Ends the container's part in the process, whether that has exited or not. */
   release(): void {
     this.isReleased = true;
+    this.options.link.linkedProcesses.delete(this);
     clearInterval(this.timer);
   }
 
@@ -140,16 +152,51 @@ export class LocalProcess {
     const requested = { port, from, isLocal: from === undefined, isNamed: this.isNamed(port) };
     const tunnel = await this.options.link.connectTo(this.start, requested);
     if (tunnel) this.reachedPorts.add(port);
-    return tunnel && ((connection) => pipeBothWays(connection, tunnel));
+    return tunnel && ((connection) => this.joinClient(connection, tunnel, from));
+  }
+
+  private joinClient(connection: Duplex, tunnel: Duplex, from: string | undefined): void {
+    const separate = pipeBothWays(connection, tunnel);
+    const onTraffic = (): void => this.options.link.interceptor?.onTraffic(from);
+    const close = (): void => void connection.destroy();
+    const client: ClientConnection = {
+      from,
+      closeQuietly() {
+        separate();
+        tunnel.destroy();
+        connection.off("data", onTraffic).once("data", close).once("end", close).resume();
+      },
+    };
+    this.clients.add(client);
+    tunnel.once("close", () => this.clients.delete(client));
+    connection.on("data", onTraffic);
+  }
+
+  get hasSiblings(): boolean {
+    const { spec } = this.owner.pod;
+    return spec.containers.length + (spec.initContainers?.length ?? 0) > 1;
+  }
+
+  get isClient(): boolean {
+    return this.stoppedServer?.wasClient ?? this.openConnections > 0;
+  }
+
+  closeQuietly(isSelected: (from: string | undefined) => boolean): void {
+    for (const client of this.clients) if (isSelected(client.from)) client.closeQuietly();
+  }
+
+  describeAgain(): RunContainer {
+    const { image, ...container } = toRunContainer(this.owner);
+    this.sentSiblingPorts = "";
+    setImmediate(() => this.updatePorts());
+    return { ...container, image: image && { ...image, isResumed: true } };
   }
 
   /** Tells the launcher where the process can connect to. */
   updatePorts(): void {
     if (this.isReleased) return;
     this.options.link.sendPorts();
-    const { spec } = this.owner.pod;
-    const hasSiblings = spec.containers.length + (spec.initContainers?.length ?? 0) > 1;
-    if (hasSiblings && this.options.localPorts) this.owner.process.background(this.sendSiblingPorts());
+    if (this.hasSiblings && this.options.localPorts) this.owner.process.background(this.sendSiblingPorts());
   }
 
   private async sendSiblingPorts(): Promise<void> {
@@ -193,6 +240,8 @@ export class LocalProcess {
       () => !this.isReleased,
     );
     recordDriver(config.onAttempt, address, port, connection);
+    this.openConnections++;
+    connection.once("close", () => this.openConnections--);
     return connection;
   }
 
@@ -206,6 +255,7 @@ export class LocalProcess {
     return {
       onStarted: unlessReleased((shown) => {
         this.started = this.describeStart(shown);
+        this.hasStartScript = shown?.hasStartScript === true;
         events.onStarted(this.started);
       }),
       onListening: unlessReleased((ports) => {

@@ -1,5 +1,6 @@
 /** A cluster's image mappings, from its options and from `mockube run --image`, and the containers that they serve. */
 
+import { type LocalProcess } from "./local-process.js";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
@@ -120,6 +121,7 @@ export class MappedImages {
       subject: `image ${mapping.image}`,
       isPauseOptional: false,
       hasServers: mapping.isServer,
+      canHibernate: mapping.source === "option" && mapping.network === "pod",
     });
     return link;
   }
@@ -275,6 +277,12 @@ export class MappedImages {
   /** Whether a local process serves a running container of the pod with this UID. */
   serves(uid: string): boolean {
     return this.processesOf(uid).length > 0;
+  }
+
+  /** The processes that a fork or a restore starts again. */
+  listCopiedProcesses(): LocalProcess[] {
+    const copied = this.launchers.filter(({ source }) => source === "option");
+    return copied.flatMap(({ processes }) => [...processes.values()].flatMap(({ active }) => active ?? []));
   }
 
   get hasProcesses(): boolean {

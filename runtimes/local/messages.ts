@@ -35,6 +35,8 @@ export interface RunImage {
   readonly database?: string | undefined;
   /** Set if the image is not that database's own. `tag` is that of the official image, if it is known. */
   readonly derivedFrom?: { readonly tag?: string | undefined } | undefined;
+  /** For a server that keeps its state in memory: the folder in which that state reaches a copy of the cluster. */
+  readonly carryFolder?: string | undefined;
   /** Whether it is a built-in image, so that the settings below include the image's own. */
   readonly isKnown: boolean;
   /** Whether the container began before a fork, a restore or a restart, and has had its notices. */
@@ -87,6 +89,8 @@ export interface ShownCommand {
   /** The release of the machine's server, if the image's tag names another one. */
   readonly otherRelease?: string | undefined;
   readonly hasPrivateView?: boolean | undefined;
+  /** Set if a script does more than start one program. */
+  readonly hasStartScript?: boolean | undefined;
 }
 
 /** A command of `kubectl exec`, a probe or a hook. */
@@ -119,6 +123,8 @@ export interface ProcessExit {
   /** Why the process could not start. */
   readonly startError?: string;
   readonly terminationMessage?: string | undefined;
+  /** Set if the exit is the result of a hibernation, so that the container must not see it. */
+  readonly isFromHibernation?: boolean;
 }
 
 /** Why a Redis or Valkey has not saved its keys. */
@@ -127,6 +133,13 @@ export interface SaveFailure {
   /** Set if mockube could not ask, as with an unknown password. The server may still save at its stop signal. */
   readonly wasNotAsked?: boolean;
 }
+
+/**
+ * - `suspend` freezes the container's processes, except a database server's.
+ * - `stopServer` stops that server cleanly, and then ends the rest. It does nothing if there is no server.
+ * - `wake` continues the processes, and lasts until they have handled what has happened meanwhile.
+ */
+export type HibernationStep = "suspend" | "stopServer" | "wake";
 
 export interface RequestedPort {
   readonly port: number;
@@ -166,11 +179,13 @@ export type ToProcess =
   | { readonly type: "pause"; readonly id: number; readonly folder: string }
   /**
    * Has a Redis or Valkey write what it has only in memory. The launcher replies with `done`. A final save, before a stop,
-   * takes as long as it needs, and is also asked of a frozen server.
+   * takes as long as it needs, and is also asked of a frozen server. Any other fills `carryFolder` until the next `resume`.
    */
   | { readonly type: "save"; readonly start: number; readonly id: number; readonly isFinal: boolean }
   /** Thaws the process, and lets its group run until `crash`. The launcher replies with `done`. */
   | { readonly type: "grace"; readonly start: number; readonly id: number }
+  /** A step of `hibernation.ts`. The launcher replies with `done`, after the exit that the step has caused. */
+  | { readonly type: HibernationStep; readonly start: number; readonly id: number }
   /** The launcher replies with `done`. */
   | { readonly type: "ping"; readonly id: number }
   | { readonly type: "resume" }

@@ -69,7 +69,7 @@ export class SharedProcess {
   constructor(private readonly options: SharedProcessOptions) {}
 
   /** The current process, unless it is being replaced. */
-  private get active(): LocalProcess | undefined {
+  get active(): LocalProcess | undefined {
     return this.current?.isReplaced ? undefined : this.current?.process;
   }
 
@@ -124,6 +124,7 @@ export class SharedProcess {
       // Only Linux lists the ports of a process, so elsewhere nothing must wait for one.
       listensOn: (port) => process.platform !== "linux" || this.active?.listensOn(port) === true,
       sample: () => this.sample(),
+      isClient: () => this.active?.isClient === true,
       get control() {
         return findControl();
       },

@@ -86,7 +86,7 @@ async function forkWithHook(
   // The hook may run as part of a test, the first with these options.
   const { cluster: fork, release } = await exposeCluster<Cluster | ThreadCluster>(
     "test",
-    () => parent.fork(),
+    () => parent.fork({ isForTest: true }),
     hookLayer,
   );
   try {

@@ -184,7 +184,7 @@ class PerTestClusters<T> {
         const base = await starting;
         // Wait until the controllers have reacted to what the user's hooks wrote.
         await base.settle();
-        return base.fork();
+        return base.fork({ isForTest: true });
       });
       // The runner may have given up on this hook meanwhile.
       if (this.running === state) state.reporter = createFailureReporter(state.fork.cluster, THREAD_ADVICE, replayNote);

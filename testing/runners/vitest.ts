@@ -93,7 +93,7 @@ async function provideCluster<Name extends "cluster" | "threadCluster">(
     const baseCluster = await layers.clusterFor(name, options, (task.suite ?? task.file) as Suite);
     // Wait until the controllers have reacted to what hooks without fixtures wrote.
     if (redirect) await baseCluster.settle();
-    return (await baseCluster.fork()) as ClusterFixtures[Name];
+    return (await baseCluster.fork({ isForTest: true })) as ClusterFixtures[Name];
   };
   const { cluster, release } = await exposeCluster("test", fork, task);
   const reporter = createFailureReporter(cluster, THREAD_ADVICE);

@@ -63,7 +63,7 @@ export async function saveAsStateFolder(plane: ControlPlane, folder: string): Pr
       saveProgramLogs(plane, folder);
       return { store: storage.store.fork(), kinds: plane.api.server.services.kinds.stored };
     },
-    () => mkdtempSync(path.join(folder, ".scratch-")),
+    { createScratch: () => mkdtempSync(path.join(folder, ".scratch-")) },
   );
   try {
     const store = openStore({ file: path.join(folder, "store.db") });

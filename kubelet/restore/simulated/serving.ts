@@ -81,8 +81,12 @@ function describeServingPod({ uid, namespace, name, containers }: PodRecord): Se
     if (described.ports > 0) firstListenOrder = Math.min(firstListenOrder, program.firstListen?.order ?? 0);
   }
   // A program that was only lucky to find its database in the origin must not race with it in each copy.
-  if (Number.isFinite(firstListenOrder) && containers.some(({ standIn }) => standIn?.mapping?.isServer))
-    return { uid, namespace, name, containers: serving, startOrder: 0, listenOrder: 0 };
+  const servers = containers.filter(({ standIn }) => standIn?.mapping?.isServer);
+  if (Number.isFinite(firstListenOrder) && servers.length > 0) {
+    // Nor must a replica race with its primary. MySQL would wait a minute for its next attempt.
+    const order = servers.some(({ program }) => program?.process?.isClient?.()) ? 0 : -1;
+    return { uid, namespace, name, containers: serving, startOrder: order, listenOrder: order };
+  }
   // No pod listens before it has started, so no two pods can wait for each other.
   const listenOrder = Number.isFinite(firstListenOrder) ? Math.max(firstListenOrder, startOrder) : undefined;
   return { uid, namespace, name, containers: serving, startOrder, listenOrder };

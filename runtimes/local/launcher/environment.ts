@@ -1,7 +1,12 @@
 /** Carries out the description of a local process: creates its files, namespaces and network. */
 
+import { type ServerProgram } from "./server-process.js";
+import { hasStartScript } from "./start-script.js";
+import { RedisCopy } from "./redis/copy.js";
+import { findRedisSettings, type RedisSettings } from "./redis/save.js";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
+import path from "node:path";
 import type { Socket } from "node:net";
 import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { readHead } from "../../../host/files/read-head.js";
@@ -37,7 +42,6 @@ import { findNamespaceTools, type MountNamespaces, NoNamespacesError, openMountN
 import { ownFileOnHost } from "./pod-context.js";
 import { type ClusterNetworkAccess, connectToMachine, openPodNetwork, type PodNetwork } from "./pod-network.js";
 import { type OutputHandler, startProcess, type UserProcess } from "./process.js";
-import { findRedisSettings, type RedisSettings } from "./redis-save.js";
 import { describeServer } from "./servers/describe.js";
 import { findMappedServer, type InstalledServer } from "./servers/find.js";
 
@@ -52,6 +56,10 @@ export interface RunEnvironment extends Pick<LocalDescription, "shown" | "stopSi
   listeningPorts(): Promise<number[]>;
   /** For a process that is a Redis or Valkey. Resolves to undefined if it has no port that is known to be its own. */
   findRedisSettings(): Promise<RedisSettings | undefined>;
+  /** Set if the process may be this machine's Redis or Valkey. */
+  readonly redis: RedisCopy | undefined;
+  /** Set if the process may be another server of this machine. */
+  readonly serverProgram: ServerProgram | undefined;
   /** The container's path of the mark that an unfinished first start has left in a server's data, while it exists. */
   findUnfinishedSetup(): string | undefined;
   /** Replaces a volume's files. `mount` is an index into the container's mounts. */
@@ -127,13 +135,40 @@ function isStarting({ statusFile }: LocalDescription, namespaces: MountNamespace
   return status !== "" && !/^(?:ready|standby|stopping) *$/m.test(status);
 }
 
+function openRedisCopy(
+  { container, folder }: LocalStart,
+  description: LocalDescription,
+  namespaces: MountNamespaces | undefined,
+  network: PodNetwork | undefined,
+): RedisCopy | undefined {
+  const carryFolder = container.image?.carryFolder;
+  if (!carryFolder || !namespaces || !network) return undefined;
+  return new RedisCopy({
+    container,
+    carryFolder,
+    startFolder: ownFileOnHost(folder, "server/carried"),
+    async findSettings() {
+      const ports = await network.listeningPorts();
+      return ports.length > 0 ? findRedisSettings(description, ports) : undefined;
+    },
+    connect: (port) => network.connect({ port, isNamed: true, isLocal: true }),
+    onHost: namespaces.onHost,
+  });
+}
+
+function toServerProgram(server: InstalledServer | undefined): ServerProgram | undefined {
+  if (!server || server.isInMemory) return undefined;
+  return { name: path.basename(realpathSync(server.program)), stopSignal: `SIG${server.stopSignal ?? "TERM"}` };
+}
+
 async function carryOut(
   start: LocalStart,
-  description: LocalDescription,
+  server: InstalledServer | undefined,
   cluster: ClusterNetworkAccess,
   cleanup: ShutdownStack,
 ): Promise<RunEnvironment> {
   const { container, settings, folder, volumes, hasMounts } = start;
+  const description = describeProcess(start, server);
   const { argv, env, stdin, workingDir, isolatesProcesses, notice } = description;
   createFiles(description.files);
   (hasMounts ? linkMountedVolumes : linkVolumes)(ownFileOnHost(folder, "root"), volumes);
@@ -143,6 +178,8 @@ async function carryOut(
   if (notice) settings.warn(notice);
   const allowsCommands = namespaces && network && settings.args !== false;
   const findExecSite = allowsCommands ? createExecSites(start, { namespaces, description }, cleanup) : undefined;
+  const redis = openRedisCopy(start, description, namespaces, network);
+  cleanup.add(() => redis?.close());
   const launch = {
     argv: namespaces ? [...namespaces.enter, ...namespaces.becomeUser, ...argv] : withIds(argv, settings.outerIds),
     env,
@@ -156,7 +193,9 @@ async function carryOut(
   return {
     start: (onOutput) => startProcess(launch, onOutput),
     network,
-    shown: description.shown,
+    redis,
+    serverProgram: toServerProgram(server),
+    shown: description.shown && { ...description.shown, hasStartScript: hasStartScript(argv, env) },
     stopSignal: description.stopSignal,
     async prepareCommand(request) {
       const site = await findExecSite?.();
@@ -167,7 +206,7 @@ async function carryOut(
       const port = mappedPort ?? requested.port;
       if (network) {
         const socket = await network.connect({ ...requested, port });
-        if (!isStarting(description, namespaces)) return socket;
+        if (!isStarting(description, namespaces) && !redis?.refusesClients) return socket;
         socket?.destroy();
         return undefined;
       }
@@ -181,7 +220,7 @@ async function carryOut(
         const ports = await network.listeningPorts();
         const mapped = Object.entries(settings.ports ?? {}).filter(([, port]) => ports.includes(port));
         const podPorts = new Set([...ports, ...mapped.map(([podPort]) => Number(podPort))]);
-        return isStarting(description, namespaces) ? [] : [...podPorts];
+        return isStarting(description, namespaces) || redis?.isResuming ? [] : [...podPorts];
       }
       const open = await readListeningPorts();
       return container.ports.filter((port) => open.includes(settings.ports?.[port] ?? port));
@@ -243,7 +282,7 @@ export async function prepareRunEnvironment(
         ({ path }) => !unused.some((mount) => mount.path === path),
       );
       const start = { container, settings, folder, argv, volumes, hasMounts };
-      return carryOut(start, describeProcess(start, server), cluster, cleanup);
+      return carryOut(start, server, cluster, cleanup);
     });
 
   if (settings.mounts === false) return prepare({ hasMounts: false });

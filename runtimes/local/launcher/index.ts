@@ -85,7 +85,9 @@ export class ProcessLauncher {
         void this.accept(message.id, launch?.connect(message));
         break;
       case "sample":
-        void launch?.sample().then((sample) => this.transport.send({ type: "sampled", start: message.start, sample }));
+        void Promise.resolve(launch?.sample()).then((sample) =>
+          this.transport.send({ type: "sampled", start: message.start, sample }),
+        );
         break;
       case "answer":
         this.pendingDnsQueries.get(message.id)?.(message.message ? Buffer.from(message.message, "base64") : undefined);
@@ -98,6 +100,11 @@ export class ProcessLauncher {
         break;
       case "grace":
         void this.reply(message.id, launch?.beginGracePeriod());
+        break;
+      case "suspend":
+      case "stopServer":
+      case "wake":
+        void this.reply(message.id, launch?.[message.type]());
         break;
       case "ping":
         void this.reply(message.id, undefined);
@@ -152,6 +159,7 @@ export class ProcessLauncher {
       onListening: (ports) => void transport.send({ type: "listening", start, ports }),
       onUnfinishedSetup: (mark) => void transport.send({ type: "setup", start, mark }),
       onOutsideSignal: () => void transport.send({ type: "signalled", start }),
+      listRedisCopies: () => [...this.launches.values()].flatMap(({ redis }) => redis ?? []),
       onOutput(stream, bytes) {
         observer?.onOutput(container, stream, bytes);
         return transport.send({ type: "output", start, stream, bytes: bytes.toString("base64") });
@@ -228,6 +236,7 @@ export class ProcessLauncher {
     const { pause } = this;
     if (!pause) return;
     this.pause = undefined;
+    for (const { redis } of this.launches.values()) redis?.discardCapture();
     // A failed suspension has already been reported, and has left no process stopped.
     this.exclusively(async () => (await pause.suspended)()).catch(() => {});
     pause.ended.resolve();

@@ -7,6 +7,9 @@
  * The cluster's requests can arrive in any of them, so each state also has what has been asked of the process.
  */
 
+/** `serverStopped` is final. */
+type HibernationStage = "none" | "suspended" | "serverStopped" | "waking";
+
 interface LaunchRequests {
   /** `signalled` means that the stop signal has been sent. */
   readonly stop: "none" | "signalled" | "killed";
@@ -14,6 +17,7 @@ interface LaunchRequests {
   readonly isFrozen: boolean;
   /** How many final saves are in progress. Each suspends a freeze. */
   readonly finalSaves: number;
+  readonly hibernation: HibernationStage;
   /** What kept the process from starting, or made mockube stop it. */
   readonly failure?: Error | undefined;
 }
@@ -35,11 +39,12 @@ export type LaunchEvent<Environment, Process> =
   | { readonly type: "started"; readonly process: Process }
   | { readonly type: "exited" | "signalled" | "killed" | "finalSaveBegun" | "finalSaveEnded" }
   | { readonly type: "freeze"; readonly isFrozen: boolean }
+  | { readonly type: "hibernation"; readonly stage: HibernationStage }
   | { readonly type: "failed"; readonly error: Error };
 
 type AnyLaunchState = LaunchState<unknown, unknown>;
 
-export const PREPARING = { name: "preparing", stop: "none", isFrozen: false, finalSaves: 0 } as const;
+export const PREPARING = { name: "preparing", stop: "none", isFrozen: false, finalSaves: 0, hibernation: "none" } as const;
 
 export const hasRun = (state: AnyLaunchState): boolean =>
   state.name === "ended" ? state.hasRun : state.name === "running";
@@ -47,8 +52,15 @@ export const hasRun = (state: AnyLaunchState): boolean =>
 /** Whether the process runs, and has not been asked to stop. */
 export const isServing = ({ name, stop }: AnyLaunchState): boolean => name === "running" && stop === "none";
 
-export const mustBeFrozen = ({ isFrozen, finalSaves, stop }: AnyLaunchState): boolean =>
-  isFrozen && finalSaves === 0 && stop !== "killed";
+export function mustBeFrozen({ isFrozen, finalSaves, stop, hibernation }: AnyLaunchState): boolean {
+  if (stop === "killed") return false;
+  return hibernation === "suspended" || (isFrozen && finalSaves === 0);
+}
+
+/** A program that fails as it wakes has lost its database, which it must not be blamed for. */
+export function isFromHibernation({ stop, hibernation }: AnyLaunchState, exitCode: number): boolean {
+  return stop === "none" && (hibernation === "serverStopped" || (hibernation === "waking" && exitCode !== 0));
+}
 
 /** Returns the same state for an event that does not apply to it. */
 export function nextLaunchState<Environment, Process>(
@@ -73,6 +85,8 @@ export function nextLaunchState<Environment, Process>(
       return { ...state, finalSaves: state.finalSaves + 1 };
     case "finalSaveEnded":
       return { ...state, finalSaves: state.finalSaves - 1 };
+    case "hibernation":
+      return state.hibernation === "serverStopped" ? state : { ...state, hibernation: event.stage };
     case "failed":
       return state.failure ? state : { ...state, failure: event.error };
   }

@@ -1,4 +1,8 @@
 /** One start of a local process, from preparing its environment to removing it. `launch-state.ts` has its states. */
+import { createRedisClient } from "./redis/client.js";
+import { NoAnswerError, saveRedis } from "./redis/save.js";
+import { type RedisCopy } from "./redis/copy.js";
+import { continueServers, findServerProcesses, stopServers } from "./server-process.js";
 import type { Socket } from "node:net";
 import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
@@ -6,11 +10,13 @@ import { createLimiter, type Limiter } from "../../../client/helpers/limiter.js"
 import type { ProcessSample } from "../../../containers/contract/index.js";
 import {
   continueProcesses,
+  hasBegunToExit,
   listProcessIds,
   type ProcessRoots,
   sampleProcesses,
   suspendProcesses,
   watchWork,
+  whenProcessesIdle,
 } from "../../common/process-tree.js";
 import { loadSpawner } from "../../common/spawn.js";
 import type {
@@ -25,6 +31,7 @@ import type { RunEnvironment } from "./environment.js";
 import type { ExecProcess } from "./exec-process.js";
 import {
   hasRun,
+  isFromHibernation,
   isServing,
   type LaunchEvent,
   type LaunchState,
@@ -34,10 +41,11 @@ import {
 } from "./launch-state.js";
 import { type PortListeners, PortReporter } from "./port-reporter.js";
 import { type OutputHandler, type UserProcess, withoutGuards } from "./process.js";
-import { NoAnswerError, saveRedis } from "./redis-save.js";
 
 /** A save for a copy ends after this time. A final one ends only if the server has done nothing for that long. */
 const SAVE_TIMEOUT_MS = 10_000;
+/** How long a program that is never idle gets to handle the end of a hibernation. */
+const WAKE_MS = 2000;
 
 interface LaunchContext extends PortListeners {
   /** The process starts once this has resolved. */
@@ -49,6 +57,8 @@ interface LaunchContext extends PortListeners {
   readonly onOutput: OutputHandler;
   onStart(shown: ShownCommand | undefined): void;
   onOutsideSignal(): void;
+  /** Lists the launcher's servers that have been resumed in a copy of the cluster. */
+  listRedisCopies(): RedisCopy[];
   /** `error` is what kept the process from starting, or made mockube stop it. */
   onExit(exit: ProcessExit, error: Error | undefined): void;
 }
@@ -128,13 +138,20 @@ export class Launch {
     return isServing(this.state) ? failure : undefined;
   }
 
+  get redis(): RedisCopy | undefined {
+    return this.state.environment?.redis;
+  }
+
   private async askToSave(isFinal: boolean): Promise<SaveFailure | undefined> {
+    const copy = isFinal ? undefined : this.redis;
+    // Its folder still has the state that it is about to get.
+    if (copy?.isResuming) return undefined;
     const settings = await this.state.environment?.findRedisSettings();
     // A server that does not listen has taken no writes.
     if (!settings) return undefined;
     const { port } = settings;
     const socket = port > 0 ? await this.state.environment?.connect({ port, isNamed: true, isLocal: true }) : undefined;
-    if (!socket && settings.takesSnapshots === false) return undefined;
+    if (!socket && settings.takesSnapshots === false && !copy) return undefined;
     if (!socket) return { reason: "the server has no plain TCP port on 127.0.0.1", wasNotAsked: true };
     // Probes would make a hanging server look busy, so the commands do not count.
     const isWorking = watchWork(() => listProcessIds(this.state.process?.roots() ?? []));
@@ -143,7 +160,9 @@ export class Launch {
         socket.destroy(new NoAnswerError(`no answer in ${SAVE_TIMEOUT_MS / 1000} seconds`));
     }, SAVE_TIMEOUT_MS);
     try {
-      return await saveRedis(socket, settings, this.container);
+      const call = createRedisClient(socket);
+      const failure = await saveRedis(call, settings, this.container);
+      return failure ?? (await copy?.capture(call, settings));
     } finally {
       clearInterval(timer);
       socket.destroy();
@@ -156,6 +175,7 @@ export class Launch {
     this.state.process?.awaitGroup();
     // A frozen server must be able to run its hook and save its data, whoever has stopped it.
     this.apply({ type: "freeze", isFrozen: false });
+    this.apply({ type: "hibernation", stage: "none" });
     void this.context.outsidePause(async () => {
       this.endFreeze();
       continueProcesses(this.roots);
@@ -166,6 +186,43 @@ export class Launch {
     this.apply({ type: "freeze", isFrozen });
     await this.spawned;
     await this.applyFreeze();
+  }
+
+  private listServers(): number[] {
+    const { environment, process, isFrozen } = this.state;
+    const program = isFrozen ? undefined : environment?.serverProgram;
+    return program && process ? findServerProcesses(listProcessIds(process.roots()), program) : [];
+  }
+
+  /** The server keeps running until its turn, because a primary sends its last changes to its replicas as it stops. */
+  async suspend(): Promise<void> {
+    await this.spawned;
+    this.apply({ type: "hibernation", stage: "suspended" });
+    await this.applyFreeze();
+    continueServers(this.listServers());
+  }
+
+  /** Rejects if the server had to be killed. */
+  async stopServer(): Promise<void> {
+    const servers = this.listServers();
+    const program = this.state.environment?.serverProgram;
+    if (!program || servers.length === 0) return;
+    this.apply({ type: "hibernation", stage: "serverStopped" });
+    try {
+      await stopServers(servers, program);
+    } finally {
+      this.deliver("SIGKILL");
+      await this.ended;
+    }
+  }
+
+  async wake(): Promise<void> {
+    this.apply({ type: "hibernation", stage: "waking" });
+    await this.applyFreeze();
+    const roots = this.state.process?.roots() ?? [];
+    await whenProcessesIdle(() => listProcessIds(roots), WAKE_MS);
+    if (roots.every(({ leader }) => leader === undefined || hasBegunToExit(leader))) await this.ended;
+    this.apply({ type: "hibernation", stage: "none" });
   }
 
   /** A pause continues only the processes that it has stopped, so a freeze outlasts it. */
@@ -200,6 +257,7 @@ export class Launch {
       });
       context.onStart(environment.shown);
       this.ports?.poll((task) => this.update(task));
+      void environment.redis?.resume(context).then(() => this.update((current) => this.ports?.report(current)));
     });
   }
 
@@ -210,6 +268,7 @@ export class Launch {
       const code = (await this.state.process?.exited) ?? SIGKILL_EXIT_CODE;
       const { failure, environment } = this.state;
       exit = { code, terminationMessage: failure?.message ?? environment?.readTerminationMessage() };
+      if (isFromHibernation(this.state, code)) exit = { code: 0, isFromHibernation: true };
     } catch (error) {
       this.apply({ type: "failed", error: error as Error });
       exit = { code: SIGKILL_EXIT_CODE, startError: (error as Error).message };

@@ -1,11 +1,11 @@
-/** Asks a Redis or Valkey to save its keys. Source: the pages of RESP, SAVE and INFO on redis.io. */
+/** Asks a Redis or Valkey to save its keys. Source: the pages of SAVE and INFO on redis.io. */
+import { isLoading, type RedisCall, type RedisReply } from "./client.js";
 import { realpathSync, statfsSync } from "node:fs";
-import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isWithin } from "../../../api/machinery/paths.js";
-import { readHead } from "../../../host/files/read-head.js";
-import type { RunContainer, SaveFailure } from "../messages.js";
-import type { LocalDescription } from "./description.js";
+import { isWithin } from "../../../../api/machinery/paths.js";
+import { readHead } from "../../../../host/files/read-head.js";
+import type { RunContainer, SaveFailure } from "../../messages.js";
+import type { LocalDescription } from "../description.js";
 
 const DEFAULT_PORT = 6379;
 const MAX_SETTINGS_BYTES = 8192;
@@ -22,6 +22,8 @@ export interface RedisSettings {
   readonly password: string | undefined;
   /** Whether it was started with save points and without an append-only file. Undefined if that is unknown. */
   readonly takesSnapshots: boolean | undefined;
+  /** The container's path of its RDB file, if that is known. */
+  readonly dumpFile?: string | undefined;
 }
 
 /** The entry point of the machine's server has read its configuration. Of any other, only the arguments are known. */
@@ -31,8 +33,8 @@ export function findRedisSettings(
 ): RedisSettings {
   const recorded = redisSettingsFile && readHead(redisSettingsFile, MAX_SETTINGS_BYTES);
   if (recorded) {
-    const [port, takesSnapshots, password] = recorded.split("\0");
-    return { port: Number(port), password, takesSnapshots: takesSnapshots === "yes" };
+    const [port, takesSnapshots, password, dumpFile] = recorded.split("\0");
+    return { port: Number(port), password, takesSnapshots: takesSnapshots === "yes", dumpFile };
   }
   const passwordFlag = argv.lastIndexOf("--requirepass");
   return {
@@ -42,53 +44,8 @@ export function findRedisSettings(
   };
 }
 
-/** `text` is the last string of the reply, which for `CONFIG GET` is the value. */
-interface Reply {
-  readonly isError: boolean;
-  readonly text: string;
-  readonly end: number;
-}
-
-/** Returns undefined if the reply is incomplete. */
-function parseReply(bytes: Buffer, start = 0): Reply | undefined {
-  const lineEnd = bytes.indexOf("\r\n", start);
-  if (lineEnd < 0) return undefined;
-  const type = bytes.toString("latin1", start, start + 1);
-  const line = bytes.toString("utf8", start + 1, lineEnd);
-  const body = lineEnd + 2;
-  if (type === "$" && Number(line) >= 0) {
-    const end = body + Number(line) + 2;
-    return end > bytes.length ? undefined : { isError: false, text: bytes.toString("utf8", body, end - 2), end };
-  }
-  if (type !== "*") return { isError: type === "-", text: line.trim(), end: body };
-  let last: Reply | undefined = { isError: false, text: "", end: body };
-  for (let left = Number(line); left > 0 && last; left--) last = parseReply(bytes, last.end);
-  return last;
-}
-
-/** Such a server has taken no writes. */
-const isLoading = ({ isError, text }: Reply): boolean => isError && text.startsWith("LOADING");
-
-type Call = (...words: string[]) => Promise<Reply>;
-
-function createClient(socket: Socket): Call {
-  const chunks: AsyncIterator<Buffer> = socket[Symbol.asyncIterator]();
-  return async (...words) => {
-    const strings = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
-    socket.write(`*${words.length}\r\n${strings.join("")}`);
-    let bytes = Buffer.alloc(0);
-    for (;;) {
-      const reply = parseReply(bytes);
-      if (reply) return reply;
-      const { done, value } = await chunks.next();
-      if (done) throw new Error("the server closed the connection");
-      bytes = Buffer.concat([bytes, value]);
-    }
-  };
-}
-
 /** The server names its folder by the mount path, or without mounts by the path on this machine. */
-function findVolume({ mounts }: RunContainer, dir: string): string | undefined {
+export function findVolume({ mounts }: RunContainer, dir: string): string | undefined {
   const volumes = mounts.flatMap((mount) => (mount.kind === "folder" && !mount.readOnly ? mount : []));
   return volumes.find(({ path, folder }) => isWithin(dir, path) || isWithin(dir, realpathSync(folder)))?.folder;
 }
@@ -100,7 +57,7 @@ function describeFreeSpace(volume: string | undefined): string {
   return `, and its disk has ${Math.floor((bavail * bsize) / 2 ** 20)} MiB free`;
 }
 
-async function saveSnapshot(call: Call, volume: string | undefined): Promise<SaveFailure | undefined> {
+export async function saveSnapshot(call: RedisCall, volume: string | undefined): Promise<SaveFailure | undefined> {
   let reply = await call("SAVE");
   // That save lacks the latest writes.
   while (reply.isError && reply.text.includes("Background save already in progress")) {
@@ -115,13 +72,13 @@ async function saveSnapshot(call: Call, volume: string | undefined): Promise<Sav
 }
 
 /** A server keeps an acknowledged write in memory for as long as it cannot append it. */
-async function checkAppendOnlyFile(call: Call, volume: string): Promise<SaveFailure | undefined> {
+async function checkAppendOnlyFile(call: RedisCall, volume: string): Promise<SaveFailure | undefined> {
   const { text } = await call("INFO", "persistence");
   if (!text.includes("aof_last_write_status:err")) return undefined;
   return { reason: `the server cannot write its append-only file${describeFreeSpace(volume)}` };
 }
 
-async function askForFolder(call: Call, password: string | undefined): Promise<Reply> {
+async function askForFolder(call: RedisCall, password: string | undefined): Promise<RedisReply> {
   // A wrong password shows in the next reply.
   if (password) await call("AUTH", password);
   return call("CONFIG", "GET", "dir");
@@ -129,12 +86,11 @@ async function askForFolder(call: Call, password: string | undefined): Promise<R
 
 /** Leaves a server alone that does not save to a volume. Rejects if the connection ends before a save is confirmed. */
 export async function saveRedis(
-  socket: Socket,
+  call: RedisCall,
   { password, takesSnapshots }: RedisSettings,
   container: RunContainer,
 ): Promise<SaveFailure | undefined> {
-  const call = createClient(socket);
-  let dir: Reply;
+  let dir: RedisReply;
   try {
     dir = await askForFolder(call, password);
   } catch (error) {
