@@ -68,6 +68,13 @@ function checkServerMapping(mapping: Record<string, unknown>): [text: string, fi
   return field ? [`${field} applies only to a mapping with a command`, field] : undefined;
 }
 
+function checkCommandMapping(mapping: Record<string, unknown>): [text: string, field: string] | undefined {
+  if (mapping.server) return ["server and command both say what runs. Remove one of them", "server"];
+  if (mapping.network === "pod" && mapping.mounts === false)
+    return ["the pod's network needs its /etc/resolv.conf, so mounts cannot be false", "mounts"];
+  return undefined;
+}
+
 function findVariableProblem(name: string, value: unknown): string | undefined {
   // The name is not quoted, because it may have a value in it.
   if (!/^[^=\0]+$/.test(name)) return 'env has a name that is empty or contains "=". Write NAME: value';
@@ -100,12 +107,8 @@ export function findMappingProblems(mappings: unknown): MappingProblem[] {
     if (!mapping.image) return problem(`${entry} must have an image and a command`);
     const envProblems = findEnvProblems(mapping.env ?? {});
     if (envProblems.length > 0) return envProblems.map((text) => problem(`${entry}.${text}`, "env"));
-    if (mapping.command && mapping.server)
-      return problem(`${entry}: server and command both say what runs. Remove one of them`, "server");
-    const [text, field] = (!mapping.command && checkServerMapping(mapping)) || [];
+    const [text, field] = (mapping.command ? checkCommandMapping(mapping) : checkServerMapping(mapping)) ?? [];
     if (text) return problem(`${entry}: ${text}`, field);
-    if (mapping.network === "pod" && mapping.mounts === false)
-      return problem(`${entry}: the pod's network needs its /etc/resolv.conf, so mounts cannot be false`, "mounts");
     if (images.has(mapping.image)) return problem(`${entry}: image ${mapping.image} is mapped twice`, "image");
     images.add(mapping.image);
     return [];

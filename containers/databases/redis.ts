@@ -5,6 +5,7 @@ export const REDIS = {
   product: "Redis",
   image: "library/redis",
   programs: ["redis-server"],
+  toolNames: ["redis-sentinel"],
   toolPrefixes: ["redis-"],
   user: { name: "redis", uid: 999 },
   port: 6379,
@@ -20,6 +21,7 @@ export const REDIS = {
   seriesOf: firstTwoNumbersOf,
   realFiles: [],
   isInMemory: true,
+  envOf: ({ release }): Record<string, string> => ({ REDIS_VERSION: release }),
   installation: {
     packages: { debian: "redis-server", conda: "redis-server" },
     version: /^Redis server v=([\d.]+)/,

@@ -7,7 +7,17 @@ export const VALKEY = {
   product: "Valkey",
   image: "valkey/valkey",
   programs: ["valkey-server", "redis-server"],
+  toolNames: [
+    "valkey-sentinel",
+    "redis-sentinel",
+    "redis-cli",
+    "redis-benchmark",
+    "redis-check-aof",
+    "redis-check-rdb",
+  ],
   toolPrefixes: ["valkey-"],
+  envOf: ({ release }) => ({ VALKEY_VERSION: release }),
+  filesOf: () => [{ path: "/run/valkey" }],
   installation: {
     packages: { debian: "valkey-server", conda: "valkey-server" },
     version: /^(?:Valkey s|S)erver v=([\d.]+)/,

@@ -3,8 +3,8 @@
 import { posix } from "node:path";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import { type BaseImage, envOfUnknownRelease } from "../../containers/databases/derived-images.js";
 import type { ContainerConfig, StandIn, StandInImage, VolumeFile } from "../../containers/contract/index.js";
+import { type BaseImage, envOfUnknownRelease } from "../../containers/databases/derived-images.js";
 import { ownProbePort } from "../../kubelet/placeholder/ports.js";
 import { tryCall } from "../../simulation/errors.js";
 import { readUsers } from "../../simulation/files/users.js";

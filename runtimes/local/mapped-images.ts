@@ -3,8 +3,8 @@
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
-import { findBaseImage } from "../../containers/databases/derived-images.js";
 import { type ImageHold, LAUNCHER_PREFIX, type MappingSummary, type StandIn } from "../../containers/contract/index.js";
+import { findBaseImage } from "../../containers/databases/derived-images.js";
 import { resolveImage } from "../../kubelet/pod/identity.js";
 import { needsItsPorts, type RunContainerState, referencedPorts, type StartedProgram } from "./container.js";
 import { holdContainer } from "./held-container.js";

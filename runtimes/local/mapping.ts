@@ -1,10 +1,10 @@
 /** The `run` option, which maps images to local programs. */
 
 import type { ImageReference } from "../../api/machinery/image-reference.js";
+import type { MappingSummary } from "../../containers/contract/index.js";
 import type { DatabaseFacts } from "../../containers/databases/database.js";
 import { findBaseImage, parseServer } from "../../containers/databases/derived-images.js";
 import { databaseOfName } from "../../containers/databases/index.js";
-import type { MappingSummary } from "../../containers/contract/index.js";
 import { findImageName } from "../../simulation/modules/names.js";
 
 /** A program of this machine that runs in place of an image. */

@@ -7,8 +7,8 @@ import { mkdirSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
-import type { DatabaseFacts } from "../../containers/databases/database.js";
 import type { ContainerConfig } from "../../containers/contract/index.js";
+import type { DatabaseFacts } from "../../containers/databases/database.js";
 import { removeTreeSync } from "../../host/files/remove-tree.js";
 import type { RunMount } from "./messages.js";
 

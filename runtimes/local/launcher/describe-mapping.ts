@@ -21,7 +21,7 @@ import {
 } from "./machine-view.js";
 import { namesProgram } from "./named-program.js";
 import { findNamedScript } from "./own-script.js";
-import { describePodContext, isInVolume, rewriteVolumePaths, volumeFile } from "./pod-context.js";
+import { describePodContext, isInVolume, ONE_OWNER_ENV, rewriteVolumePaths, volumeFile } from "./pod-context.js";
 import { describePrivateFiles } from "./private-files.js";
 
 /** The PATH begins with the program's folder, which has tools such as `initdb`. */
@@ -149,7 +149,7 @@ function describeCommand(start: LocalStart, image: RunImage, { argv, view, shown
   }));
   for (const { name, path: file } of dataFolders) hostEnv[name] = file;
 
-  const pod = describePodContext(start, image.namespace, hostEnv);
+  const pod = describePodContext(start, image.namespace, { ...hostEnv, ...(view.isManifestCommand && ONE_OWNER_ENV) });
   const parts = [view, describePrivateFiles(start.folder, image), ...dataFolders, pod];
   return {
     argv,

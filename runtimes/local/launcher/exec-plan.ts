@@ -15,7 +15,7 @@ export interface CommandFiles {
   readFromVolume(file: string): string | undefined;
 }
 
-const SHELL = /^(?:ba|da|a)?sh$/;
+export const SHELL = /^(?:ba|da|a)?sh$/;
 /** Commands that run their first operand. */
 const WRAPPER = /^(?:exec|env|nohup|timeout)$/;
 const WRAPPER_ARGUMENT = /^-|^\w+=|^[\d.]+[smhd]?$|^(?:SIG)?(?:KILL|TERM|INT|QUIT)$/;

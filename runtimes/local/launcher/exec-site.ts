@@ -15,9 +15,10 @@ import type { CommandRequest } from "../messages.js";
 import { describeExecSite } from "./describe-mapping.js";
 import type { LocalDescription, LocalStart } from "./description.js";
 import EXEC_COMMAND from "./exec-command.sh" with { type: "text" };
-import { type CommandFiles, planExec } from "./exec-plan.js";
+import { type CommandFiles, planExec, SHELL } from "./exec-plan.js";
 import { type MountNamespaces, openMountNamespaces } from "./mounts.js";
-import { isInVolume } from "./pod-context.js";
+import { isInVolume, ownFileOnHost } from "./pod-context.js";
+import { replaceImagePaths } from "./servers/image-programs.js";
 
 const MAX_SCRIPT_BYTES = 20_000;
 
@@ -105,6 +106,13 @@ function inspectFiles(start: LocalStart, { namespaces, description: { workingDir
 const clientDefaults = ({ container: { image }, settings }: LocalStart): NodeJS.ProcessEnv | undefined =>
   image && settings.command && databaseOfImage(image.reference)?.overTcp;
 
+/** Replaces the image's paths of a server's programs in the script of a shell. `planExec` finds the first word by its name. */
+function withOwnPrograms(start: LocalStart, request: CommandRequest): CommandRequest {
+  if (!SHELL.test(path.posix.basename(request.argv[0] ?? ""))) return request;
+  const isOwn = (name: string): boolean => existsSync(ownFileOnHost(start.folder, `bin/${name}`));
+  return { ...request, argv: request.argv.map((word) => replaceImagePaths(start, word, isOwn)) };
+}
+
 /** If the command must be simulated, this returns the reason. */
 export async function prepareCommand(
   start: LocalStart,
@@ -114,7 +122,7 @@ export async function prepareCommand(
   const { terminal } = request;
   site.tools ??= { found: await findTools(["setpriv"]), bash: findProgram("bash", TOOL_PATH) };
   const { found: tools, bash } = site.tools;
-  const argv = planExec(request, inspectFiles(start, site));
+  const argv = planExec(withOwnPrograms(start, request), inspectFiles(start, site));
   if (typeof tools === "string" || !bash) return "this machine lacks setpriv or bash";
   if (typeof argv === "string") return argv;
 

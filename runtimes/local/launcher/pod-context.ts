@@ -14,6 +14,12 @@ const OWN_MOUNT = "/.mockube";
 /** glibc asks nscd and systemd-resolved before it reads resolv.conf, and they are outside the pod's network. */
 const RESOLVER_SOCKETS = ["/var/run/nscd/socket", "/run/systemd/resolve/io.systemd.Resolve"];
 
+/**
+ * A container has only one user ID on the machine. As root, the tar of `kubectl cp` would fail to give its files the
+ * owners in the archive.
+ */
+export const ONE_OWNER_ENV = { TAR_OPTIONS: "--no-same-owner" };
+
 export const ownFileOnHost = (folder: string, name: string): string => path.join(folder, "own", name);
 
 /** The path at which the process finds `ownFileOnHost`. */

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import path from "node:path";
-import { repositoryOf } from "../../../../api/machinery/image-reference.js";
+import { baseNameOf, repositoryOf } from "../../../../api/machinery/image-reference.js";
 import { isWithin } from "../../../../api/machinery/paths.js";
 import { unlessThrows } from "../../../../api/machinery/unless-throws.js";
 import { withoutGuardVariables } from "../../../../client/kubeconfig/guards.js";
@@ -15,13 +15,16 @@ import type { RunImage } from "../../messages.js";
 import type { LocalDescription, LocalStart } from "../description.js";
 import { hidePaths, listHiddenPaths, replacementOf } from "../machine-databases.js";
 import { viewForManifestCommand } from "../machine-view.js";
-import { describePodContext, isInVolume, ownFile, ownFileOnHost } from "../pod-context.js";
+import { describePodContext, isInVolume, ONE_OWNER_ENV, ownFile, ownFileOnHost } from "../pod-context.js";
 import { describePrivateFiles } from "../private-files.js";
 import { type InstalledServer, matchesTag, officialTagOf } from "./find.js";
+import { imagePathOf, mountNamedPrograms, replaceImagePaths } from "./image-programs.js";
 import { buildServerScript } from "./scripts.js";
 
 const ENTRY_POINT = "docker-entrypoint.sh";
 const INIT_SCRIPTS = "/docker-entrypoint-initdb.d";
+/** A container runtime sets this mask, and the modes of a server's files must not depend on the user's. */
+const WITH_RUNTIME_UMASK = 'umask 022 && exec "$@"';
 const ROOT = { uid: 0, gid: 0 };
 /** A container has only one user ID on the machine, so the script stands in for the programs that need several. */
 const USER_PROGRAMS = ["gosu", "su-exec", "su", "chown", "chgrp"];
@@ -47,10 +50,13 @@ function listImageFiles(server: InstalledServer, release: ImageRelease) {
 /** As in a container, `command` replaces the entry point, and `args` replace only its arguments. */
 function chooseCommand(start: LocalStart, server: InstalledServer, ownPrograms: readonly string[], searchPath: string) {
   const { command, args } = start.container;
-  const prefix = command.length > 0 ? [] : [ENTRY_POINT, ...(args.length > 0 ? [] : [server.programs[0]])];
-  // Scripts call the entry point by the path that it has in the image.
+  // A volume may replace the image's entry point.
+  const entryPoint = start.volumes.some((volume) => volume.path === imagePathOf(ENTRY_POINT))
+    ? imagePathOf(ENTRY_POINT)
+    : ENTRY_POINT;
+  const prefix = command.length > 0 ? [] : [entryPoint, ...(args.length > 0 ? [] : [server.programs[0]])];
   const [word, ...rest] = [...prefix, ...command, ...args].map((each) =>
-    each.replaceAll(`/usr/local/bin/${ENTRY_POINT}`, ownFile(start, `bin/${ENTRY_POINT}`)),
+    replaceImagePaths(start, each, (name) => ownPrograms.includes(name)),
   );
   const shown = { start: prefix, containerWords: command.length + args.length };
   const name = path.posix.basename(word);
@@ -59,6 +65,18 @@ function chooseCommand(start: LocalStart, server: InstalledServer, ownPrograms: 
   else if (!ownPrograms.includes(name) && !findProgram(name, searchPath))
     throw new UserError(`the container runs ${word}, which is neither next to ${server.program} nor on the PATH`);
   return { argv: [volume ? word : name, ...rest], shown };
+}
+
+/** Says how this machine's server differs from the container's image. */
+function describeDifferences(image: RunImage, { product, release }: InstalledServer) {
+  const tag = officialTagOf(image);
+  const otherRelease = matchesTag(release, tag) ? undefined : `${product} ${release}`;
+  const releaseNote =
+    otherRelease && `the tag ${tag} names another release than this machine's ${otherRelease}, which runs in its place`;
+  const derivedNote =
+    image.derivedFrom &&
+    `${product} starts as in its official image, without any files or command that the Dockerfile of ${repositoryOf(image.reference)} adds`;
+  return { otherRelease, releaseNote, logNote: [derivedNote, releaseNote].filter(Boolean).join("; ") };
 }
 
 export function describeServer(start: LocalStart, image: RunImage, server: InstalledServer): LocalDescription {
@@ -86,12 +104,7 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     image.isRootReadOnly ? "read" : "write",
   );
 
-  const otherRelease = matchesTag(release, tag) ? undefined : `${product} ${release}`;
-  const note =
-    otherRelease && `the tag ${tag} names another release than this machine's ${otherRelease}, which runs in its place`;
-  const derivedNote =
-    image.derivedFrom &&
-    `this machine's ${product} ${release} starts as in the official image, without the files and the command that the Dockerfile of ${repositoryOf(image.reference)} may add`;
+  const { otherRelease, releaseNote, logNote } = describeDifferences(image, server);
   const script = buildServerScript(server, realpathSync(bash), {
     program,
     unshare: view.paths.reach(findProgram("unshare", TOOL_PATH) ?? "unshare"),
@@ -99,7 +112,7 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     folder: ownFile(start, "server"),
     mountPaths: volumes.map((volume) => volume.path),
     variables: Object.keys(container.env),
-    note: [derivedNote, note].filter(Boolean).join("; "),
+    note: logNote,
   });
   const aliases = [...server.programs, ...(server.toolNames ?? []), ...USER_PROGRAMS];
   const ownFiles: GeneratedFile[] = [
@@ -115,6 +128,7 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     ...reachedEnv,
     PATH: `${ownFile(start, "bin")}:${reachedEnv.PATH}`,
     HOME: ownFile(start, "home"),
+    ...ONE_OWNER_ENV,
     LANG: hasEnglishLocale() ? "en_US.utf8" : "C.UTF-8",
     TZ: "UTC",
     ...server.envOf?.(imageRelease),
@@ -124,15 +138,19 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     ...(image.user?.uid ? image.user : { uid: server.user.uid, gid: server.user.uid }),
     name: server.user.name,
   };
+  // A mount must not cover the server itself, which a build from source installs at the image's path.
+  const mountable = [ENTRY_POINT, ...aliases].filter(
+    (name) => !server.programs.includes(name) || !existsSync(imagePathOf(name)),
+  );
   const parts = [
     view,
     hidden,
     describePrivateFiles(folder, { ...image, user: account }),
-    { files: ownFiles, mounts: [] },
+    { files: ownFiles, mounts: mountNamedPrograms(start, mountable) },
     pod,
   ];
   return {
-    argv,
+    argv: [realpathSync(bash), "--norc", "-pc", WITH_RUNTIME_UMASK, "bash", ...argv],
     shown: { ...shown, otherRelease },
     env: pod.env,
     workingDir,
@@ -148,6 +166,6 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     statusFile: ownFile(start, "server/status"),
     unfinishedSetupFile: ownFileOnHost(folder, "server/unfinished-setup"),
     redisSettingsFile: server.isInMemory ? ownFileOnHost(folder, "server/save-with") : undefined,
-    notice: note && !image.isResumed ? `image ${path.posix.basename(server.image)}: ${note}` : undefined,
+    notice: releaseNote && !image.isResumed ? `image ${baseNameOf(image.reference)}: ${releaseNote}` : undefined,
   };
 }

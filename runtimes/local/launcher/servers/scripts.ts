@@ -22,7 +22,7 @@ export interface ScriptFacts {
 /** The name by which the script is called chooses what it does. */
 function buildDispatch({ toolNames = [] }: InstalledServer): string {
   const tools = toolNames.map((name) => `  ${name}) mockube::run_tool ${name} "$@" ;;`);
-  return ['case "${0##*/}" in', ...tools, '  *) mockube::main "$@" ;;', "esac\n"].join("\n");
+  return [`case "\${0##*/}" in`, ...tools, '  *) mockube::main "$@" ;;', "esac\n"].join("\n");
 }
 
 export function buildServerScript(server: InstalledServer, bash: string, facts: ScriptFacts): string {
