@@ -1,6 +1,5 @@
 /** Forks for HTTP and gRPC clients. Forks expire when idle, because a client may be killed before it deletes them. */
 
-import { type ForkOptions } from "../options/fork.js";
 import { createShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { renderKubeconfig } from "../../client/kubeconfig/index.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
@@ -10,6 +9,7 @@ import type { ForkInfo } from "../lifecycle/fork-lease.js";
 import { assertClientWaits, clusterStoppedError } from "../lifecycle/lifecycle.js";
 import { forkLeaseOf } from "../lifecycle/start-mode.js";
 import { FORK_PATH_PREFIX } from "../listeners/fork-paths.js";
+import type { ForkOptions } from "../options/fork.js";
 import type { SharedClusterConfig } from "../plane/config.js";
 import type { ControlPlane } from "../plane/types.js";
 import { formatHostPort } from "./address.js";

@@ -1,9 +1,9 @@
 /** Names what a fork or a snapshot cannot keep of containers and of faults, and says what to do. */
 
-import { type LocalProcess } from "../../runtimes/local/local-process.js";
-import { DATABASES } from "../../containers/databases/index.js";
 import type { RerunReason } from "../../containers/contract/index.js";
+import { DATABASES } from "../../containers/databases/index.js";
 import type { PodLoss } from "../../kubelet/containers/container-access.js";
+import type { LocalProcess } from "../../runtimes/local/local-process.js";
 import { CARRIED_FILE_LIMITS } from "../../simulation/files/quota.js";
 import type { FaultOptions } from "../faults/index.js";
 import type { MachineFault } from "../faults/machines/options.js";
@@ -43,7 +43,13 @@ function describeLoss({ pod, container, loss }: PodLoss): string {
 }
 
 /** A local program starts again in every copy. Only what that repeats or loses is named. */
-function describeProgramLosses({ description, owner, listeningPorts, stoppedServer, hasStartScript }: LocalProcess): string[] {
+function describeProgramLosses({
+  description,
+  owner,
+  listeningPorts,
+  stoppedServer,
+  hasStartScript,
+}: LocalProcess): string[] {
   const { image, pod } = description;
   const place = `container ${image?.container} of pod ${image?.namespace}/${pod}`;
   const database = DATABASES.find((facts) => facts.image === image?.database);

@@ -41,9 +41,12 @@ export const forkCluster = async (origin: ControlPlane, options: ForkOptions): P
  * or stops meanwhile.
  */
 export const createFork = (origin: ControlPlane, options: ForkOptions, forkLease?: ForkLease): Promise<Fork> =>
-  origin.time.callOrder.run(() =>
-    whenCopyable(origin, (copyVolumes) => startFork(origin, options, forkLease, copyVolumes), { stopsServers: options.isForTest }),
-  );
+  origin.time.callOrder.run(async () => {
+    const stopsServers = options.isForTest && origin.components.pods?.mappedImages.hasServers;
+    // The origin may itself be a new fork, and a server that is still starting cannot be stopped cleanly.
+    if (stopsServers && origin.time.startupGate.awaitsServers) await origin.time.startupGate.waitForServers();
+    return whenCopyable(origin, (copyVolumes) => startFork(origin, options, forkLease, copyVolumes), { stopsServers });
+  });
 
 async function startFork(
   origin: ControlPlane,

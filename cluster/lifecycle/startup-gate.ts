@@ -68,7 +68,11 @@ export class StartupGate {
 
   /** Like `wait`, but also waits for the real processes that served before a fork or a restore. */
   waitForServers(uid?: string): Promise<void> {
-    return this.kubelet.awaitsServers("complete") ? this.waitForStage("complete") : this.wait(uid);
+    return this.awaitsServers ? this.waitForStage("complete") : this.wait(uid);
+  }
+
+  get awaitsServers(): boolean {
+    return this.kubelet.awaitsServers("complete");
   }
 
   /** Whether the stored statuses may differ from what the pods will have when they are back. */

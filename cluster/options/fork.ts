@@ -24,7 +24,9 @@ export function readForkOptions(options: unknown): InternalForkOptions {
   const prototype: unknown = isObject(options) && Object.getPrototypeOf(options);
   if (!prototype || Object.getPrototypeOf(prototype) !== null) return {};
   const { isForTest, [LAUNCHER_SETTINGS]: settings, ...documented } = options as InternalForkOptions;
-  validateCallOptions("fork", documented, { seed: { expected: "a non-negative integer", isValid: isNonNegativeInteger } });
+  validateCallOptions("fork", documented, {
+    seed: { expected: "a non-negative integer", isValid: isNonNegativeInteger },
+  });
   const { seed } = documented;
   return {
     ...(!isUnset("seed", seed) && { seed: Number(seed) }),

@@ -25,7 +25,8 @@ export const MYSQL = {
   layoutOf: () => ({ ...storedAt("/var/lib/mysql"), dataDirSettingPattern: "datadir" }),
   seriesOf: firstTwoNumbersOf,
   realFiles: ["mysql.ibd", "ib_logfile0"],
-  crashLoss: "its MEMORY tables will be empty, its MyISAM tables may need repair, and what SET GLOBAL has changed is lost",
+  crashLoss:
+    "its MEMORY tables will be empty, its MyISAM tables may need repair, and what SET GLOBAL has changed is lost",
   isSql: true,
   fileVariables: /^(?:MYSQL|MARIADB)_(?:DATABASE|USER|PASSWORD|ROOT_PASSWORD|ROOT_HOST)$/,
   overTcp: { MYSQL_HOST: "127.0.0.1" },

@@ -1,5 +1,6 @@
 import type {
   ContainerMemory,
+  ContainerProcess,
   IdleProgram,
   OnSkipped,
   RunningContainer,
@@ -23,6 +24,8 @@ export interface ContainerProgram {
   readonly isSimulated: boolean;
   /** Whether the kubelet starts a process on this machine, for a real or a mapped image. `mockube run` starts its own. */
   readonly hasRealProcess: boolean;
+  /** Set once a real container or a local program has been started. */
+  readonly process?: ContainerProcess | undefined;
   /** Whether its pod is expected to run to completion. */
   readonly isInBatchPod: boolean;
   /** Whether the container restarts or runs forever, so that no client waits for it to exit. */

@@ -5,7 +5,7 @@ import type { ProbeFailure } from "../pod/evidence.js";
 export interface ProbeResult extends Pick<ProbeFailure, "closed"> {
   /**
    * `unknown` means that the result depends on something that is not simulated, and counts as success. `error` means
-   * that the probe could not be run, and counts as neither success nor failure.
+   * that the probe could not be run, and counts as neither success nor failure. A `skipped` one changes nothing.
    */
   readonly result: "success" | "failure" | "unknown" | "error" | "skipped";
   readonly output: string;

@@ -68,13 +68,13 @@ type Origin struct {
 // Fork returns an isolated copy of the origin. The copy stops when the test ends.
 func (o *Origin) Fork(t testing.TB) *Cluster {
 	t.Helper()
-	return fork(t, o.connect(t), nil)
+	return fork(t, o.connect(t), given("for", "test"))
 }
 
 // ForkWithSeed is like [Origin.Fork], but the copy's random choices, such as generated names, follow from the seed.
 func (o *Origin) ForkWithSeed(t testing.TB, seed int) *Cluster {
 	t.Helper()
-	return fork(t, o.connect(t), given("seed", strconv.Itoa(seed)))
+	return fork(t, o.connect(t), given("for", "test", "seed", strconv.Itoa(seed)))
 }
 
 // connect starts the origin at its first call.

@@ -78,13 +78,13 @@ function afterWrites(connection: Duplex, next: () => void): void {
   else connection.write(NOTHING, next);
 }
 
-/**
- * Pipes two connections to each other, including half-closes and resets, which follow the data that preceded them.
- * Returns a function that separates them again, without closing either.
- */
-export function pipeBothWays(first: Duplex, second: Duplex): () => void {
+/** Like `pipeBothWays`, but returns a function that separates the connections again, without closing either. */
+export function pipeSeparably(first: Duplex, second: Duplex): () => void {
   const directions = [pipeOneWay(first, second), pipeOneWay(second, first)];
   return () => {
     for (const separate of directions) separate();
   };
 }
+
+/** Pipes two connections to each other, including half-closes and resets, which follow the data that preceded them. */
+export const pipeBothWays = (first: Duplex, second: Duplex): void => void pipeSeparably(first, second);

@@ -12,12 +12,13 @@ import type { Process } from "../../simulation/kernel/program.js";
 import { DEFAULT_PATH } from "../../simulation/kernel/supervision/real-image.js";
 import { toVolumeMount, type VolumeMount } from "../common/volumes.js";
 import { DATA_VARIABLES, type RunContainer, type RunFile, type RunImage, type RunMount } from "./messages.js";
+import type { ServerFolders } from "./server-volumes.js";
 
 /** What reports show of a process that has started. */
 export type StartedProgram = Pick<StandIn, "commandLine" | "otherRelease" | "hasPrivateView" | "unfinishedSetupMark">;
 
 /** A running container whose program is a local process. */
-export interface RunContainerState {
+export interface RunContainerState extends Partial<ServerFolders> {
   readonly pod: Pod;
   readonly container: Container;
   readonly config: ContainerConfig;
@@ -27,8 +28,6 @@ export interface RunContainerState {
   readonly image?: StandInImage;
   /** Set if the mapping runs this machine's server. */
   readonly base?: BaseImage | undefined;
-  /** The VOLUMEs of a server's image. */
-  readonly imageVolumes?: readonly RunMount[] | undefined;
   /** A later call adds to an earlier one. */
   onStarted?(started: StartedProgram): void;
 }
@@ -78,6 +77,7 @@ function toRunImage(state: RunContainerState, image: StandInImage): RunImage {
     reference: config.image,
     database: base?.database.image,
     derivedFrom: base?.isDerived ? { tag: base.tag } : undefined,
+    carryFolder: state.carryFolder,
     isKnown: image.isKnown,
     isResumed: config.isResumed === true,
     namespace: pod.metadata.namespace ?? "",

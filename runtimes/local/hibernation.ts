@@ -85,7 +85,8 @@ export class Hibernation {
     // A driver that a test's hook has left connected would throw where nothing catches it. A program must see the loss.
     process.closeQuietly((from) => (from === undefined ? !process.hasSiblings : !this.isLocalProcess(from)));
     const problem = await link.takeStep(process.start, "stopServer");
-    if (problem) this.terms.notify(`the server of pod ${process.description.pod} was killed for a fork, because ${problem}`);
+    if (problem)
+      this.terms.notify(`the server of pod ${process.description.pod} was killed for a fork, because ${problem}`);
     else if (sleeper.hasExited) process.stoppedServer = facts;
   }
 
@@ -162,7 +163,8 @@ export class Hibernation {
     const stopped = [...this.sleepers].filter(({ hasExited }) => hasExited);
     this.end();
     for (const sleeper of this.sleepers) this.release(sleeper);
-    for (const { link, process } of stopped) link.receive({ type: "exit", start: process.start, code: 0, isLast: false });
+    for (const { link, process } of stopped)
+      link.receive({ type: "exit", start: process.start, code: 0, isLast: false });
   }
 
   private end(): void {

@@ -3,11 +3,11 @@
  * for each `mockube run`.
  */
 
-import { Hibernation, type HibernationTerms, hasStoppableServer } from "./hibernation.js";
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { baseNameOf } from "../../api/machinery/image-reference.js";
 import { DATABASES } from "../../containers/databases/index.js";
 import type { KilledContainer } from "../common/shutdown.js";
+import { Hibernation, type HibernationTerms, hasStoppableServer } from "./hibernation.js";
 import { LAUNCHER_TIMEOUT_MS, type LauncherLink, waitForLauncher } from "./link.js";
 import type { RunContainer, SaveFailure } from "./messages.js";
 import { StoppingProcess } from "./stopping-process.js";

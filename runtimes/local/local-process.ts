@@ -13,7 +13,7 @@ import type {
   ShutdownTerms,
   Signal,
 } from "../../containers/contract/index.js";
-import { pipeBothWays } from "../common/pipe.js";
+import { pipeSeparably } from "../common/pipe.js";
 import { recordConnection, recordDriver } from "../common/record-connection.js";
 import { type RunContainerState, type StartedProgram, toRunContainer, toRunFiles } from "./container.js";
 import { controlProcess } from "./control.js";
@@ -156,7 +156,7 @@ export class LocalProcess implements LinkedProcess {
   }
 
   private joinClient(connection: Duplex, tunnel: Duplex, from: string | undefined): void {
-    const separate = pipeBothWays(connection, tunnel);
+    const separate = pipeSeparably(connection, tunnel);
     const onTraffic = (): void => this.options.link.interceptor?.onTraffic(from);
     const close = (): void => void connection.destroy();
     const client: ClientConnection = {

@@ -1,6 +1,5 @@
 /** A cluster's image mappings, from its options and from `mockube run --image`, and the containers that they serve. */
 
-import { type LocalProcess } from "./local-process.js";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
@@ -11,10 +10,11 @@ import { needsItsPorts, type RunContainerState, referencedPorts, type StartedPro
 import { holdContainer } from "./held-container.js";
 import type { Launchers } from "./launchers.js";
 import { LauncherLink } from "./link.js";
+import type { LocalProcess } from "./local-process.js";
 import { findMapping, type ImageMapping } from "./mapping.js";
 import type { ToProcess } from "./messages.js";
 import { type ClusterPorts, serviceTargetPorts, watchClusterPorts } from "./ports.js";
-import { planServerVolumes } from "./server-volumes.js";
+import { planServerFolders } from "./server-volumes.js";
 import { SharedProcess } from "./shared-process.js";
 import { checkSharedClaims, sharingWorkload } from "./sharing.js";
 
@@ -126,6 +126,11 @@ export class MappedImages {
     return link;
   }
 
+  /** Whether a mapping runs a server of this machine. */
+  get hasServers(): boolean {
+    return this.launchers.some(({ isServer }) => isServer);
+  }
+
   get hasLaunchers(): boolean {
     return this.launchers.length > 0;
   }
@@ -181,8 +186,8 @@ export class MappedImages {
     const standIn: StandIn = (config, image) => (process) => {
       const podFolder = this.podFolder(pod.metadata.uid ?? "");
       const base = mapped.isServer && findBaseImage(config.image, mapped.server);
-      const imageVolumes = base && planServerVolumes(base.database, config, podFolder);
-      return this.serve(mapped, { pod, container, config, process, image, base, imageVolumes, onStarted });
+      const folders = base && planServerFolders(base.database, config, podFolder);
+      return this.serve(mapped, { pod, container, config, process, image, base, ...folders, onStarted });
     };
     mapped.isUsed = true;
     // On the host's network, only declared ports are watched.

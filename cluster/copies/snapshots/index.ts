@@ -70,7 +70,7 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
           });
           return notices.length > 0 ? { ...summary, notices } : summary;
         };
-        return whenCopyable(plane, save, repository.createScratch);
+        return whenCopyable(plane, save, { createScratch: repository.createScratch });
       }),
     restore: (name, options = {}) =>
       oneAtATime(async () => {

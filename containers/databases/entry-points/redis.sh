@@ -78,7 +78,27 @@ mockube::check_files() {
 
 # mockube::record_settings DEFAULT_PORT TAKES_SNAPSHOTS: mockube reads this file when it asks the server to save
 mockube::record_settings() {
-  printf '%s\0' "${mockube_config[port]:-$1}" "$2" "${mockube_config[requirepass]}" >"$mockube_own_folder/save-with"
+  printf '%s\0' "${mockube_config[port]:-$1}" "$2" "${mockube_config[requirepass]}" "$(mockube::dump_file)" >"$mockube_own_folder/save-with"
+}
+
+mockube::dump_file() { realpath -m "${mockube_config[dir]}/${mockube_config[dbfilename]:-dump.rdb}"; }
+
+# mockube::add_directive NAME VALUE…: overrides the container's own settings
+mockube::add_directive() {
+  if [[ -v mockube_input ]]; then mockube_input+=$'\n'$*; else mockube_extra_arguments+=("--$1" "${@:2}"); fi
+}
+
+# In a copy of the cluster, this folder has what the origin's server had in memory. See redis/copy.ts in the launcher.
+mockube_carried=$mockube_own_folder/carried
+
+mockube::resume_server() {
+  local directive dump
+  [ -e "$mockube_carried/directives" ] || return 0
+  while read -ra directive; do mockube::add_directive "${directive[@]}"; done <"$mockube_carried/directives"
+  [ -e "$mockube_carried/keys.rdb" ] || return 0
+  dump=$(mockube::dump_file)
+  [ ! -e "$dump" ] || mv "$dump" "$dump.mockube-set-aside"
+  mv "$mockube_carried/keys.rdb" "$dump"
 }
 
 mockube::check_data() {
@@ -86,22 +106,18 @@ mockube::check_data() {
   # These start no server, and the last two take no further argument.
   case $1 in -v | -h | --test-memory | --check-system) return ;; esac
   mockube::read_arguments "$@"
-  # The server reads its input again.
-  ! mockube::has_input "$@" || exec <<<"$mockube_input"
   if [[ -v mockube_config[sentinel] ]]; then
+    [[ ! -e $mockube_carried/sentinel.conf || ! -w $1 ]] || cat "$mockube_carried/sentinel.conf" >"$1"
     # Sentinel has no keys, but a server in the same container has.
     [ -e "$mockube_own_folder/save-with" ] || mockube::record_settings 26379 no
     return
   fi
   mockube::check_files
   # The images are built with this default, so that other pods can connect without a password.
-  if [ -z "${mockube_config[protected-mode]}" ]; then
-    if mockube::has_input "$@"; then
-      exec <<<"$mockube_input"$'\nprotected-mode no'
-    else
-      mockube_extra_arguments+=(--protected-mode no)
-    fi
-  fi
+  [ -n "${mockube_config[protected-mode]}" ] || mockube::add_directive protected-mode no
+  mockube::resume_server
+  # The server reads its input again.
+  [[ ! -v mockube_input ]] || exec <<<"$mockube_input"
   # A server with an append-only file has nothing only in memory, and `save ""` asks for no file at all.
   if [ "${mockube_config[appendonly],,}" != yes ] && [ -n "${mockube_config[save]-default}" ]; then
     takes_snapshots=yes

@@ -23,6 +23,8 @@ export interface RunSettings extends Omit<ImageMapping, "image" | "server" | "en
 
 /** Describes a process that sees this machine's root folder. */
 export interface LocalDescription extends ProcessDescription {
+  /** The container's command, if `argv` only prepares for that. */
+  readonly innerArgv?: readonly string[];
   /** The process's access to the files that no mount covers. */
   readonly machineAccess: MountAccess;
   /** Whether the process gets its own PID and IPC namespaces. */

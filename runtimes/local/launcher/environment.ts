@@ -1,13 +1,9 @@
 /** Carries out the description of a local process: creates its files, namespaces and network. */
 
-import { type ServerProgram } from "./server-process.js";
-import { hasStartScript } from "./start-script.js";
-import { RedisCopy } from "./redis/copy.js";
-import { findRedisSettings, type RedisSettings } from "./redis/save.js";
 import { once } from "node:events";
 import { existsSync, realpathSync } from "node:fs";
-import path from "node:path";
 import type { Socket } from "node:net";
+import path from "node:path";
 import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { readHead } from "../../../host/files/read-head.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
@@ -42,8 +38,12 @@ import { findNamespaceTools, type MountNamespaces, NoNamespacesError, openMountN
 import { ownFileOnHost } from "./pod-context.js";
 import { type ClusterNetworkAccess, connectToMachine, openPodNetwork, type PodNetwork } from "./pod-network.js";
 import { type OutputHandler, startProcess, type UserProcess } from "./process.js";
+import { RedisCopy } from "./redis/copy.js";
+import { findRedisSettings, type RedisSettings } from "./redis/save.js";
+import type { ServerProgram } from "./server-process.js";
 import { describeServer } from "./servers/describe.js";
 import { findMappedServer, type InstalledServer } from "./servers/find.js";
+import { hasStartScript } from "./start-script.js";
 
 export interface RunEnvironment extends Pick<LocalDescription, "shown" | "stopSignal"> {
   /** Returns why the command must be simulated, or undefined if all of the container's must. */
@@ -195,7 +195,7 @@ async function carryOut(
     network,
     redis,
     serverProgram: toServerProgram(server),
-    shown: description.shown && { ...description.shown, hasStartScript: hasStartScript(argv, env) },
+    shown: description.shown && { ...description.shown, hasStartScript: hasStartScript(description.innerArgv ?? argv, env) },
     stopSignal: description.stopSignal,
     async prepareCommand(request) {
       const site = await findExecSite?.();

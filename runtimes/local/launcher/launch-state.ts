@@ -44,7 +44,13 @@ export type LaunchEvent<Environment, Process> =
 
 type AnyLaunchState = LaunchState<unknown, unknown>;
 
-export const PREPARING = { name: "preparing", stop: "none", isFrozen: false, finalSaves: 0, hibernation: "none" } as const;
+export const PREPARING = {
+  name: "preparing",
+  stop: "none",
+  isFrozen: false,
+  finalSaves: 0,
+  hibernation: "none",
+} as const;
 
 export const hasRun = (state: AnyLaunchState): boolean =>
   state.name === "ended" ? state.hasRun : state.name === "running";

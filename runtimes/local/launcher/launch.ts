@@ -1,8 +1,5 @@
 /** One start of a local process, from preparing its environment to removing it. `launch-state.ts` has its states. */
-import { createRedisClient } from "./redis/client.js";
-import { NoAnswerError, saveRedis } from "./redis/save.js";
-import { type RedisCopy } from "./redis/copy.js";
-import { continueServers, findServerProcesses, stopServers } from "./server-process.js";
+
 import type { Socket } from "node:net";
 import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
@@ -41,6 +38,10 @@ import {
 } from "./launch-state.js";
 import { type PortListeners, PortReporter } from "./port-reporter.js";
 import { type OutputHandler, type UserProcess, withoutGuards } from "./process.js";
+import { createRedisClient } from "./redis/client.js";
+import type { RedisCopy } from "./redis/copy.js";
+import { NoAnswerError, saveRedis } from "./redis/save.js";
+import { continueServers, findServerProcesses, stopServers } from "./server-process.js";
 
 /** A save for a copy ends after this time. A final one ends only if the server has done nothing for that long. */
 const SAVE_TIMEOUT_MS = 10_000;

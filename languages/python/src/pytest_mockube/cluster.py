@@ -176,6 +176,7 @@ class Cluster(_Ending):
         self._wire = Wire(self.url, self.token, self.ca)
         self._ends = [end]
         self._forks: set[Cluster] = set()
+        self._is_base = False
         self._snapshots = 0
         self.clock = Clock(self._wire)
 
@@ -194,7 +195,16 @@ class Cluster(_Ending):
         The copy's random choices, such as generated names, follow from ``seed``, or else continue this cluster's.
         """
         __tracebackhide__ = True
-        told = self._wire.ask("POST", "/mockube/forks", None if seed is None else {"seed": seed})
+        return self._fork(None if seed is None else {"seed": seed})
+
+    def _fork_for_test(self) -> Cluster:
+        """Fork a base cluster. mockube may stop its database servers for that, unless a project has supplied its own cluster."""
+        __tracebackhide__ = True
+        return self._fork({"for": "test"} if self._is_base else None)
+
+    def _fork(self, query: dict[str, int | str] | None) -> Cluster:
+        __tracebackhide__ = True
+        told = self._wire.ask("POST", "/mockube/forks", query)
 
         def end() -> None:
             self._forks.discard(fork)

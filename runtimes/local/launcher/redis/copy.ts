@@ -4,7 +4,16 @@
  * The origin writes that to a folder of its pod, for the duration of the copy. In the copy, the entry point finds the
  * folder's files, and the rest is applied before the first client can connect.
  */
-import { copyFileSync, existsSync, linkSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  linkSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from "node:fs";
 import type { Socket } from "node:net";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -15,7 +24,7 @@ import { findVolume, type RedisSettings, saveSnapshot } from "./save.js";
 import {
   followsPrimary,
   isSentinel,
-  listStartArguments,
+  listStartDirectives,
   parseConfig,
   parseInfo,
   planRestore,
@@ -77,7 +86,8 @@ export class RedisCopy {
     if (!existsSync(path.join(carryFolder, STATE_FILE))) return;
     this.stage = "restoring";
     mkdirSync(startFolder);
-    for (const name of readdirSync(carryFolder)) copyFileSync(path.join(carryFolder, name), path.join(startFolder, name));
+    for (const name of readdirSync(carryFolder))
+      copyFileSync(path.join(carryFolder, name), path.join(startFolder, name));
   }
 
   get refusesClients(): boolean {
@@ -114,7 +124,7 @@ export class RedisCopy {
       const hasOwnKeys = isPersistent && findVolume(container, path.posix.dirname(dumpFile)) !== undefined;
       const failure = hasOwnKeys ? undefined : await this.captureKeys(call, onHost(dumpFile));
       if (failure) return failure;
-      write("arguments", listStartArguments(info, { hasOwnKeys }).join("\n"));
+      write("directives", `${listStartDirectives(info, { hasOwnKeys }).join("\n")}\n`);
     }
     const hasHealthyCluster = info.cluster_enabled === "1" && (await isClusterHealthy(call));
     const state: RedisState = { format: 1, ...setup, followsPrimary: followsPrimary(info), hasHealthyCluster };

@@ -1,11 +1,12 @@
 /** Asks a Redis or Valkey to save its keys. Source: the pages of SAVE and INFO on redis.io. */
-import { isLoading, type RedisCall, type RedisReply } from "./client.js";
+
 import { realpathSync, statfsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isWithin } from "../../../../api/machinery/paths.js";
 import { readHead } from "../../../../host/files/read-head.js";
 import type { RunContainer, SaveFailure } from "../../messages.js";
 import type { LocalDescription } from "../description.js";
+import { isLoading, type RedisCall, type RedisReply } from "./client.js";
 
 const DEFAULT_PORT = 6379;
 const MAX_SETTINGS_BYTES = 8192;

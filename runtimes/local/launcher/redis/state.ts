@@ -40,16 +40,16 @@ export function followsPrimary(info: Fields): boolean {
 }
 
 /**
- * Lists the arguments for what must be right from the start. A former replica would otherwise drop its keys for those of
+ * Lists the directives for what must be right from the start. A former replica would otherwise drop its keys for those of
  * its former primary.
  */
-export function listStartArguments(info: Fields, { hasOwnKeys }: { readonly hasOwnKeys: boolean }): string[] {
-  const appendOnly = ["--appendonly", hasOwnKeys && info.aof_enabled === "1" ? "yes" : "no"];
+export function listStartDirectives(info: Fields, { hasOwnKeys }: { readonly hasOwnKeys: boolean }): string[] {
+  const appendOnly = `appendonly ${hasOwnKeys && info.aof_enabled === "1" ? "yes" : "no"}`;
   // A cluster's roles are in its own file.
-  if (info.cluster_enabled === "1") return appendOnly;
-  if (info.role === "slave") return [...appendOnly, "--replicaof", info.master_host ?? "", info.master_port ?? ""];
+  if (info.cluster_enabled === "1") return [appendOnly];
+  if (info.role === "slave") return [appendOnly, `replicaof ${info.master_host} ${info.master_port}`];
   const acceptsNoOne = Number.parseInt(info.redis_version ?? "", 10) >= 7;
-  return acceptsNoOne ? [...appendOnly, "--replicaof", "no", "one"] : appendOnly;
+  return acceptsNoOne ? [appendOnly, "replicaof no one"] : [appendOnly];
 }
 
 const userNameOf = (line: string): string => line.split(" ")[1];

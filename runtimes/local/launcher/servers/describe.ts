@@ -151,6 +151,7 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
   ];
   return {
     argv: [realpathSync(bash), "--norc", "-pc", WITH_RUNTIME_UMASK, "bash", ...argv],
+    innerArgv: argv,
     shown: { ...shown, otherRelease },
     env: pod.env,
     workingDir,

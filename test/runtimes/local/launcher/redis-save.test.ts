@@ -2,7 +2,8 @@ import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { Duplex } from "node:stream";
 import { describe, expect, it } from "vitest";
-import { saveRedis } from "../../../../runtimes/local/launcher/redis-save.js";
+import { createRedisClient } from "../../../../runtimes/local/launcher/redis/client.js";
+import { saveRedis } from "../../../../runtimes/local/launcher/redis/save.js";
 import type { RunContainer } from "../../../../runtimes/local/messages.js";
 
 const CONTAINER = { mounts: [{ kind: "folder", path: "/data", folder: tmpdir() }] } as unknown as RunContainer;
@@ -28,7 +29,11 @@ async function ask(replies: Record<string, string | null>, takesSnapshots?: bool
       done();
     },
   });
-  const failure = await saveRedis(server as Socket, { port: 6379, password: undefined, takesSnapshots }, CONTAINER);
+  const failure = await saveRedis(
+    createRedisClient(server as Socket),
+    { port: 6379, password: undefined, takesSnapshots },
+    CONTAINER,
+  );
   if (failure) return failure.wasNotAsked ? "not asked" : "failed";
   return wasSaved ? "saved" : "left alone";
 }

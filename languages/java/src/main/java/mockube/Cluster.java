@@ -85,6 +85,11 @@ public final class Cluster implements AutoCloseable {
     return fork(call("forks").with("seed", seed));
   }
 
+  /** Lets mockube stop this cluster's database servers for the copy. */
+  Cluster forkForTest() {
+    return fork(call("forks").with("for", "test"));
+  }
+
   private Cluster fork(Call request) {
     // With a long idle timeout, the fork survives a debugging session.
     Json fork = request.with("idle", "24h").post();

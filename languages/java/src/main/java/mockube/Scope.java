@@ -31,10 +31,10 @@ final class Scope implements AutoCloseable {
     List<String> manifests = options.manifests();
     // A fork cannot have other flags than its parent.
     if (parent == null || !parent.options.flags().equals(options.flags())) {
-      return Origins.prepare(Origins.get(options.flags()).fork().printingAssumptions(), manifests);
+      return Origins.prepare(Origins.get(options.flags()).forkForTest().printingAssumptions(), manifests);
     }
     List<String> added = manifests.subList(parent.options.manifests().size(), manifests.size());
-    return Origins.prepare(parent.cluster.fork(), added);
+    return Origins.prepare(parent.cluster.forkForTest(), added);
   }
 
   /** Prefers the redirect's address, so that a client that is kept from a BeforeAll method follows the tests. */
