@@ -18,6 +18,7 @@ export const MONGO = {
   seriesOf: firstTwoNumbersOf,
   realFiles: ["WiredTiger.turtle"],
   fileVariables: /^MONGO_INITDB_ROOT_(?:USERNAME|PASSWORD)$/,
+  envOf: ({ release }) => ({ HOME: "/data/db", MONGO_MAJOR: firstTwoNumbersOf(release), MONGO_VERSION: release }),
   installation: {
     packages: { conda: "mongodb" },
     version: /^db version v([\d.]+)/,

@@ -57,6 +57,7 @@ export const POSTGRES = {
   product: "PostgreSQL",
   image: "library/postgres",
   programs: ["postgres"],
+  toolNames: ["docker-ensure-initdb.sh", "docker-enforce-initdb.sh"],
   toolPrefixes: ["pg_", "psql"],
   user: { name: "postgres", uid: 999 },
   port: 5432,
@@ -69,7 +70,7 @@ export const POSTGRES = {
   isSql: true,
   fileVariables: /^POSTGRES_(?:DB|USER|PASSWORD|INITDB_ARGS)$/,
   overTcp: { PGHOST: "localhost" },
-  envOf: ({ tag, release }) => ({ PG_MAJOR: release.split(".")[0], PGDATA: defaultDataFolderOf(tag) }),
+  envOf: ({ tag, release }) => ({ PG_MAJOR: release.split(".")[0], PG_VERSION: release, PGDATA: defaultDataFolderOf(tag) }),
   filesOf: () => [{ path: "/run/postgresql" }],
   messages: { no_password_error: NO_PASSWORD_ERROR, old_layout_error: oldDataLayoutError(["%s"]) },
   installation: {

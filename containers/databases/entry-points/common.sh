@@ -30,41 +30,69 @@ mockube::report_unfinished_setup() {
   printf %s "$1/$mockube_unfinished_mark" >"$mockube_own_folder/unfinished-setup"
 }
 
+# mockube::read_variable NAME [DEFAULT]: exports the variable, whose value may be in the file that NAME_FILE names
+mockube::read_variable() {
+  local mockube_file=${1}_FILE mockube_value=${!1:-${2-}}
+  if [ -n "${!mockube_file-}" ]; then
+    [ -z "${!1-}" ] || mockube::fail "both $1 and $mockube_file are set (but are exclusive)"
+    mockube_value=$(<"${!mockube_file}")
+  fi
+  export "$1=$mockube_value"
+  unset "$mockube_file"
+}
+
 mockube::read_file_variables() {
-  local name file value
+  local name file
   for name in $mockube_file_variables; do
     file=${name}_FILE
-    [ -n "${!file}" ] || continue
-    [ -z "${!name}" ] || mockube::fail "both $name and $file are set (but are exclusive)"
-    value=$(<"${!file}")
-    export "$name=$value"
-    unset "$file"
+    [ -z "${!file}" ] || mockube::read_variable "$name"
   done
 }
 
 mockube_init_scripts=(/docker-entrypoint-initdb.d/*)
 [ -e "${mockube_init_scripts[0]}" ] || mockube_init_scripts=()
 
-# A shell script that is not executable is sourced, and can call `docker_process_sql`.
-mockube::run_init_scripts() {
-  local mockube_init_script
-  for mockube_init_script in "${mockube_init_scripts[@]}"; do
-    echo "docker-entrypoint.sh: running $mockube_init_script"
-    # shellcheck disable=SC1090
-    case $mockube_init_script in
-      *.sh) if [ -x "$mockube_init_script" ]; then "$mockube_init_script"; else . "$mockube_init_script"; fi ;;
-      *) mockube::load_file "$mockube_init_script" ;;
-    esac
+mockube::run_init_scripts() { mockube::run_files "${mockube_init_scripts[@]}"; }
+
+# As in the images, a sourced script finds its own path in `f`.
+mockube::run_files() {
+  local f
+  for f; do
+    if [[ $f != *.sh ]]; then
+      mockube::load_file "$f"
+    else
+      mockube::run_shell_script "$@"
+    fi
   done
 }
 
+mockube::announce() { echo "/usr/local/bin/docker-entrypoint.sh: $*"; }
+
+# A script that is not executable is sourced, and can call `docker_process_sql`.
+mockube::run_shell_script() {
+  if [ -x "$f" ]; then
+    mockube::announce running "$f"
+    "$f"
+  else
+    mockube::announce sourcing "$f"
+    # shellcheck disable=SC1090
+    . "$f"
+  fi
+}
+
+mockube::load_sql_file() { docker_process_sql <"$1"; }
+
 mockube::load_file() {
+  if [[ ! $1 =~ \.sql(\.(gz|xz|zst))?$ ]]; then
+    mockube::announce ignoring "$1"
+    return
+  fi
+  mockube::announce running "$1"
   case $1 in
-    *.sql) docker_process_sql <"$1" ;;
-    *.sql.gz) gzip -dc "$1" | docker_process_sql ;;
-    *.sql.xz) xz -dc "$1" | docker_process_sql ;;
-    *.sql.zst) zstd -dc "$1" | docker_process_sql ;;
-    *) echo "docker-entrypoint.sh: ignoring $1" ;;
+    *.sql) mockube::load_sql_file "$1" ;;
+    *.gz) gzip -dc "$1" | docker_process_sql ;;
+    *.xz) xz -dc "$1" | docker_process_sql ;;
+    *.zst) zstd -dc "$1" | docker_process_sql ;;
   esac
 }
 
@@ -116,21 +144,43 @@ mockube::run_su() {
   mockube::exec_as_server "$shell" "${command[@]}"
 }
 
+# The entry point's arguments are a command other than the server.
+mockube::run_command() { exec "$@"; }
+
+# Runs the entry point in a shell that has sourced this script, and so has another name.
+mockube::enter() {
+  local mockube_called_as=docker-entrypoint.sh
+  set +u
+  mockube::main "$@"
+}
+
 mockube::main() {
+  # An entry point that has the function `_main` only defines its functions when it is sourced.
+  if [ "${FUNCNAME[1]-}" = source ]; then
+    declare -F _main >/dev/null || mockube::enter "$@"
+    return
+  fi
   local mockube_has_entry_point=
-  case ${0##*/} in
+  case ${mockube_called_as:-${0##*/}} in
     gosu | su-exec) mockube::exec_as_server "${@:2}" ;;
     su) mockube::run_su "$@" ;;
     chown | chgrp) exit ;;
     docker-entrypoint.sh)
       mockube_has_entry_point=1
-      if mockube::is_server "$1"; then shift; elif ! mockube::is_server_argument "$1"; then exec "$@"; fi
+      if mockube::is_server "$1"; then
+        # The images set nothing up for a server that is named by its path.
+        [[ $1 != */* ]] || mockube_has_entry_point=
+        shift
+      elif ! mockube::is_server_argument "$1"; then
+        mockube::run_command "$@"
+      fi
       ;;
   esac
   ! mockube::only_prints "$@" || exec "$mockube_server" "$@"
   # MySQL would switch to the user of that option by itself, which it cannot here.
   if [[ $EUID == 0 && (-n $mockube_has_entry_point || $mockube_product == M* && " $*" == *' --user'*) ]]; then
-    mockube::exec_as_server "$0" ${mockube_has_entry_point:+"${mockube_server_names%% *}"} "$@"
+    [ -z "$mockube_has_entry_point" ] || mockube::exec_as_server "${BASH_SOURCE[0]}" "${mockube_server_names%% *}" "$@"
+    mockube::exec_as_server "${mockube_server_names%% *}" "$@"
   fi
   [ -z "$mockube_note" ] || echo "mockube: $mockube_note" >&2
   mockube::check_data "$@"

@@ -41,7 +41,7 @@ export const MONGO_IMAGES: ImageCatalogue = {
       hasOwnWireProtocol: true,
       entrypoint: ["docker-entrypoint.sh"],
       command: ["mongod"],
-      env: { MONGO_VERSION: version, HOME: "/data/db" },
+      env: { MONGO_MAJOR: MONGO.seriesOf(version), MONGO_VERSION: version, HOME: "/data/db" },
       idleServer: {
         ports: [MONGO.port],
         reads: ["/data", "/tmp", "/docker-entrypoint-initdb.d"],

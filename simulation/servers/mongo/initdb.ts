@@ -4,7 +4,8 @@ import { SystemError, tryCall } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
 import { CommandError } from "../../lib/command-line/options.js";
 import { listenWhile } from "../../lib/net/listener.js";
-import { listInitScripts, readEnvSetting, runFirstStart, runOrSkipScript } from "../sql/entrypoint.js";
+import { listInitScripts, readEnvSetting, runFirstStart, runInShell } from "../sql/entrypoint.js";
+import { InitShell } from "../sql/init-shell.js";
 import { SqlInitialization } from "../sql/initialization.js";
 import { isAtLeast } from "../versions.js";
 import { dataRecordChange, readDataRecord, seriesOf } from "./compatibility.js";
@@ -43,9 +44,14 @@ function record(store: MongoStore, changes: readonly Omit<MongoChange, "id">[]):
   });
 }
 
-/** The entry point sources a shell script, which can therefore use its variables and functions. */
-const sourceScript = (client: string): string =>
-  `mongo=(${client} --quiet); mongoShell=${client}; originalArgOne=mongod; f=$0; : "\${TMPDIR:=/tmp}"; rootAuthDatabase=admin; _js_escape() { jq -n --arg text "$1" '$text'; }; . "$0"`;
+/** The entry point sources every shell script, which can therefore use its variables and functions. */
+const defineForScripts = (client: string): string => `set -euo pipefail
+mongo=(${client} --host 127.0.0.1 --port ${DEFAULT_PORT} --quiet)
+mongoShell=${client}
+originalArgOne=mongod
+TMPDIR=\${TMPDIR:-/tmp}
+[ -z "$MONGO_INITDB_ROOT_USERNAME" ] || rootAuthDatabase=admin
+_js_escape() { jq -n --arg text "$1" '$text'; }`;
 
 /** Runs the scripts against a server without access control, and returns an exit code. */
 async function runInitScripts(
@@ -65,15 +71,16 @@ async function runInitScripts(
   const [name = "", password = ""] = readRootUser(process) ?? [];
   const env = new Map(process.env).set("MONGO_INITDB_DATABASE", database);
   env.set("MONGO_INITDB_ROOT_USERNAME", name).set("MONGO_INITDB_ROOT_PASSWORD", password);
+  env.delete("MONGO_INITDB_ROOT_USERNAME_FILE");
+  env.delete("MONGO_INITDB_ROOT_PASSWORD_FILE");
+  const shell = new InitShell(process, env, defineForScripts(client), { dbPath: settings.folder });
   const state = new SqlInitialization();
   for (const path of readDataRecord(store)?.skippedScripts ?? []) state.skippedScripts.add(path);
   const runAll = async (): Promise<number> => {
     for (const path of paths) {
       await process.stdout.write(`/usr/local/bin/docker-entrypoint.sh: running ${path}\n`);
-      const args = path.endsWith(".js")
-        ? [client, "--quiet", database, path]
-        : ["bash", "-o", "pipefail", "-euc", sourceScript(client), path];
-      const code = await runOrSkipScript(process, state, path, { args, env });
+      const command = path.endsWith(".js") ? '"${mongo[@]}" "$MONGO_INITDB_DATABASE" "$f"' : '. "$f"';
+      const code = await runInShell(process, state, shell, path, command);
       if (code !== 0) return code;
     }
     const gaps = { skippedScripts: [...state.skippedScripts], incompleteData: [...state.incompleteData] };
@@ -95,10 +102,12 @@ export async function initializeData(
   process: Process,
   store: MongoStore,
   settings: MongoSettings,
-  hasEntrypoint: boolean,
+  isFromEntrypoint: boolean,
 ): Promise<number> {
   if (readDataRecord(store)) return 0;
   const { knownVersion, folder } = settings;
+  // The entry point takes this folder for a sign of data, even if it is only an empty volume.
+  const hasEntrypoint = isFromEntrypoint && !process.files.kind(`${folder}/journal`);
   const isOld = store.oplogLength > 0 || process.files.kind(`${folder}/replset.json`) !== undefined;
   const scripts = hasEntrypoint ? listInitScripts(process).filter((path) => /\.(?:sh|js)$/.test(path)) : [];
   const runsScripts = scripts.length > 0 && !isOld && process.files.may(folder, "write");

@@ -22,6 +22,7 @@ import { refusesIncompleteData, requireFiles } from "../database/required-files.
 import { type RuntimeFilePlan, withRuntimeFiles } from "../database/runtime-files.js";
 import { loadOnce } from "../kept-settings.js";
 import { reportInitScripts } from "../sql/entrypoint.js";
+import { EXITED_EARLY } from "../sql/init-shell.js";
 import { comparableVersionOf, type MongoImage, readDataRecord } from "./compatibility.js";
 import { MongoCommandServer } from "./dispatch.js";
 import { initializeData, readRootUser } from "./initdb.js";
@@ -247,7 +248,7 @@ async function runServer(process: Process, launch: MongodLaunch, onReady: () => 
     const isNew = store.oplogLength === 0;
     const code = await initializeData(process, store, settings, launch.hasEntrypoint);
     requireFiles(process, folder, [OPLOG_FILE]);
-    if (code !== 0) return code;
+    if (code !== 0) return code === EXITED_EARLY ? 0 : code;
     // An init script may have initiated the replica set.
     if (isNew) server.restoreReplicaSet();
     await reportInitScripts(process, folder, readDataRecord(store) ?? {});
@@ -309,6 +310,8 @@ export const mongod =
 
 /** If the options cannot be read, mongod reports that. */
 function setsBindAddress(process: Process): boolean {
+  // The entry point reads the file only after the long option.
+  if (process.args.includes("-f")) return process.args.some((arg) => /^--bind_ip(?:_all$|=|$)/.test(arg));
   try {
     const { applied } = readMongodOptions(process, undefined);
     return Boolean(applied?.has("bind_ip") || applied?.has("bind_ip_all"));

@@ -1,5 +1,6 @@
 /** The clients `psql` and `pg_isready`. */
 
+import { posix } from "node:path";
 import type { Process, Program } from "../../kernel/program.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
 import { openInput } from "../../lib/io/streams.js";
@@ -33,6 +34,8 @@ class Psql {
   private target!: PostgresTarget;
   private transaction: SqlReply["transaction"];
   private stopsOnError: boolean;
+  /** The folder of the file that is being read. */
+  private folder = ".";
 
   constructor(
     private readonly process: Process,
@@ -130,7 +133,8 @@ class Psql {
     if (name === "\\g" || name === "\\q") return EXIT.ok;
     if (name === "\\c" || name === "\\connect") return this.reconnect(args, location);
     if (name === "\\echo") return writeAndReturn(this.process.stdout, `${args.join(" ").replaceAll("'", "")}\n`);
-    if (name === "\\i" && includeDepth < MAX_INCLUDE_DEPTH) return this.runFile(args[0], includeDepth + 1);
+    const included = this.findIncludedFile(name, args);
+    if (included && includeDepth < MAX_INCLUDE_DEPTH) return this.runFile(included, includeDepth + 1);
     if (name === "\\set" && args[0] === "ON_ERROR_STOP") {
       this.stopsOnError = !["off", "0", "false"].includes(args[1]);
       return EXIT.ok;
@@ -139,9 +143,22 @@ class Psql {
     return this.query([name, ...args].join(" "), { location });
   }
 
-  private runFile(path: string, includeDepth = 0): Promise<number> {
+  /** Returns undefined for another command, and for a path with a variable, which is not simulated. */
+  private findIncludedFile(command: string, [word = ""]: readonly string[]): string | undefined {
+    if (word.startsWith(":")) return undefined;
+    const path = word.replace(/^'(.*)'$/, "$1");
+    if (command === "\\i" || command === "\\include") return path;
+    if (command !== "\\ir" && command !== "\\include_relative") return undefined;
+    return posix.isAbsolute(path) ? path : posix.join(this.folder, path);
+  }
+
+  private async runFile(path: string, includeDepth = 0): Promise<number> {
     const inputs = readScript(this.process, openInput(this.process, path), IS_POSTGRES);
-    return this.runInputs(inputs, path === "-" ? "<stdin>" : path, includeDepth);
+    const outerFolder = this.folder;
+    this.folder = posix.dirname(path);
+    const code = await this.runInputs(inputs, path === "-" ? "<stdin>" : path, includeDepth);
+    this.folder = outerFolder;
+    return code;
   }
 
   private async runInput({ sql, command, isLast }: SqlInput, location: string, includeDepth: number): Promise<number> {

@@ -12,8 +12,11 @@ import {
   markPendingScripts,
   readEnvSetting,
   runFirstStart,
-  runInitScriptFiles,
+  runInShell,
+  forEachInitScript,
 } from "../sql/entrypoint.js";
+import { EXITED_EARLY, InitShell } from "../sql/init-shell.js";
+import type { SqlInitialization } from "../sql/initialization.js";
 import { passesStartupRules } from "../sql/startup-rules.js";
 import { readSeed } from "../sql/store.js";
 import { isAtLeast } from "../versions.js";
@@ -96,26 +99,64 @@ function findSetupError(process: Process, build: PostgresBuild, dataDir: string)
   return dataDirNotEmptyError(dataDir, existingFiles);
 }
 
+/** What the entry point defines for the scripts that it sources. pg_ctl is not simulated, and says so. */
+const SCRIPT_DEFINITIONS = `set -eo pipefail
+DATABASE_ALREADY_EXISTS=
+docker_process_sql() { psql -v ON_ERROR_STOP=1 -h "$mockube_socket_folder" -U "$POSTGRES_USER" -d "$POSTGRES_DB" "$@"; }
+docker_temp_server_start() { pg_ctl start; }
+docker_temp_server_stop() { pg_ctl stop; }
+psql=(docker_process_sql)`;
+
+/** The shell commands for the kinds of file that are run. Those without one are not simulated. */
+const SCRIPT_COMMANDS = new Map([
+  ["sh", '"$f"'],
+  ["sql", 'docker_process_sql -f "$f"'],
+  ["sql.gz", 'gunzip -c "$f" | docker_process_sql'],
+  ["sql.xz", undefined],
+  ["sql.zst", undefined],
+]);
+
+function readScriptEnv(process: Process, user: string, database: string): Map<string, string> {
+  // The real entry point runs as the account postgres, which is then psql's default user. This one stays root.
+  const env = new Map([["PGUSER", "postgres"], ...process.env, ["POSTGRES_USER", user], ["POSTGRES_DB", database]]);
+  for (const name of ["POSTGRES_PASSWORD", "POSTGRES_INITDB_ARGS"]) env.set(name, readEnvSetting(process, name) ?? "");
+  for (const name of ["USER", "DB", "PASSWORD", "INITDB_ARGS"]) env.delete(`POSTGRES_${name}_FILE`);
+  if (!env.get("PGPASSWORD")) env.set("PGPASSWORD", env.get("POSTGRES_PASSWORD")?.split(/\r?\n/)[0] ?? "");
+  return env;
+}
+
+/** The Debian image has the locale en_US.utf8, in which `init_a.sql` comes before `init.sql`, and `a` before `B`. */
+function orderInitScripts(process: Process, { isAlpine }: PostgresBuild): string[] {
+  const { env } = process;
+  const paths = listInitScripts(process);
+  const locale = env.get("LC_ALL") || env.get("LC_COLLATE") || (env.get("LANG") ?? "en_US.utf8");
+  if (isAlpine || !/^en_US\.utf-?8$/i.test(locale)) return paths;
+  return paths.toSorted(new Intl.Collator("en-US", { ignorePunctuation: true }).compare);
+}
+
 /** Starts a temporary server with `command`, and runs the init scripts against it. Returns the exit code. */
 function runInitScripts(
   process: Process,
   build: PostgresBuild,
   command: readonly string[],
-  user: string,
-  database: string,
+  env: ReadonlyMap<string, string>,
 ): Promise<number> {
-  // At this point the real entry point runs as the OS user postgres, which psql uses as its default database user.
-  // PGUSER provides a default here instead.
-  const env = new Map([["PGUSER", user], ...process.env, ["POSTGRES_USER", user], ["POSTGRES_DB", database]]);
-  if (!env.get("PGPASSWORD"))
-    env.set("PGPASSWORD", readEnvSetting(process, "POSTGRES_PASSWORD")?.split(/\r?\n/)[0] ?? "");
   const { settings } = readConfiguration(process, command, dataFolderOf(process, command));
   const [socketFolder = POSTGRES_SOCKET_DIR] = socketFoldersOf(settings);
-  const psqlCommand = ["psql", "-v", "ON_ERROR_STOP=1", "-h", socketFolder, "-U", user, "-d", database];
+  const shell = new InitShell(process, env, SCRIPT_DEFINITIONS, { mockube_socket_folder: socketFolder });
+  const announce = (text: string) => process.stdout.write(`/usr/local/bin/docker-entrypoint.sh: ${text}\n`);
+  const runFile = async (state: SqlInitialization, path: string, extension = ""): Promise<number> => {
+    if (!SCRIPT_COMMANDS.has(extension)) {
+      await announce(`ignoring ${path}`);
+      return 0;
+    }
+    const isSourced = extension === "sh" && !process.files.may(path, "execute");
+    await announce(`${isSourced ? "sourcing" : "running"} ${path}`);
+    return runInShell(process, state, shell, path, isSourced ? '. "$f"' : SCRIPT_COMMANDS.get(extension));
+  };
   const port = env.get("PGPORT") ?? `${POSTGRES_PORT}`;
-  const printLine = (text: string): Promise<void> => process.stdout.write(`${text}\n`);
   return runServer(process, build, [command[0], "-p", port, ...command.slice(1)], (server) =>
-    runInitScriptFiles(server, psqlCommand, env, printLine),
+    forEachInitScript(server, orderInitScripts(process, build), runFile),
   );
 }
 
@@ -158,7 +199,7 @@ async function setUp(
   if (listInitScripts(process).length === 0) {
     await stdout.write("/usr/local/bin/docker-entrypoint.sh: ignoring /docker-entrypoint-initdb.d/*\n\n");
   } else {
-    const code = await runInitScripts(process, build, command, user, database);
+    const code = await runInitScripts(process, build, command, readScriptEnv(process, user, database));
     if (code !== 0) return code;
   }
 
@@ -190,6 +231,7 @@ export const entrypoint =
     const code = isInitialized
       ? await writeAndReturn(process.stdout, SKIPPING_INITIALIZATION)
       : await runFirstStart(process, () => setUp(process, build, command, dataDir));
+    if (code === EXITED_EARLY) return 0;
     return code === 0 ? process.become(command) : code;
   };
 

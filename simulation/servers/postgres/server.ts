@@ -122,7 +122,8 @@ export function initialize(process: Process, build: PostgresBuild, folder: strin
     [userKey(user), { ...user, plugin: isNew && passwordMethod === "md5" ? "md5" : undefined }],
     ...databases.map((name) => [`database:${name}`, { name, owner: user.name }]),
   ]);
-  const method = env.get("POSTGRES_HOST_AUTH_METHOD") || (password ? passwordMethod : "trust");
+  const hostMethod = readConfiguration(process, process.args, folder).settings.get("password_encryption") === "md5" ? "md5" : passwordMethod;
+  const method = env.get("POSTGRES_HOST_AUTH_METHOD") || (password ? hostMethod : "trust");
   const seed = {
     ...marks,
     release: `PostgreSQL ${build.version}`,

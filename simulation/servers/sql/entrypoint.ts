@@ -9,6 +9,7 @@ import { CommandError } from "../../lib/command-line/options.js";
 import { readText } from "../../lib/io/streams.js";
 import { listFiles } from "../../lib/io/write.js";
 import { descriptorsWithoutLock } from "../database/lock.js";
+import { EXITED_EARLY, type InitShell } from "./init-shell.js";
 import { SqlInitialization } from "./initialization.js";
 import { readSeed, type SqlSeed, writeSeed } from "./store.js";
 
@@ -20,6 +21,7 @@ export function readEnvSetting(process: Process, ...names: readonly string[]): s
   for (const name of names) {
     const value = process.env.get(name);
     const path = process.env.get(`${name}_FILE`);
+    if (value && path) throw new CommandError(`both ${name} and ${name}_FILE are set (but are exclusive)`);
     if (path && process.files.kind(path) !== "file") throw new CommandError(`${path}: No such file or directory`);
     if (value) return value;
     if (path) return readText(process, path).replace(/\n+$/, "");
@@ -93,7 +95,7 @@ async function runScript(process: Process, start: ProcessStart, onGap: (gap: Gap
     process.machine.signal(-child.pid, "KILL");
   };
   const supervisor = knowledge && new Supervisor({ knowledge, streams: process.descriptors, onGap, onAbandon });
-  const child = process.run({ ...start, supervisor, leads: true, descriptors: descriptorsWithoutLock(process) });
+  const child = process.run({ descriptors: descriptorsWithoutLock(process), ...start, supervisor, leads: true });
   const code = await waitForChild(process, child);
   supervisor?.finish(code);
   return isAbandoned ? {} : { code, isCertain: supervisor?.hasCertainError ?? true };
@@ -102,8 +104,6 @@ async function runScript(process: Process, start: ProcessStart, onGap: (gap: Gap
 /** Returns the command line that runs an init script, or undefined for bz2, xz and zst files, which are skipped. */
 function scriptCommand(path: string, extension: string, clientArgs: readonly string[]): string[] | undefined {
   if (extension === "sh") return ["bash", "-e", path];
-  // With a file, psql's errors name the line.
-  if (extension === "sql" && clientArgs[0] === "psql") return [...clientArgs, "-f", path];
   const printCommand = { sql: "cat", "sql.gz": "gunzip -c" }[extension];
   if (!printCommand) return undefined;
   // In the pipeline, "$0" is the file's path and "$@" is the client's command line.
@@ -145,27 +145,56 @@ export async function runOrSkipScript(
   return 0;
 }
 
+/** Runs one init script as a command of the entry point's shell. Returns as `runOrSkipScript`, or EXITED_EARLY. */
+export async function runInShell(
+  process: Process,
+  state: SqlInitialization,
+  shell: InitShell,
+  path: string,
+  command: string | undefined,
+): Promise<number> {
+  const code = await runOrSkipScript(process, state, path, command === undefined ? undefined : shell.plan(command, path));
+  return code === 0 && shell.hasExited && !state.incompleteData.has(path) ? EXITED_EARLY : code;
+}
+
+interface InitializingServer {
+  readonly process: Process;
+  readonly folder: string;
+  initialization: SqlInitialization | undefined;
+}
+
 /**
  * Runs the init scripts against the listening server, and returns an exit code. `clientArgs` is the command line that
  * executes SQL from stdin.
  */
-export async function runInitScriptFiles(
-  server: { readonly process: Process; readonly folder: string; initialization: SqlInitialization | undefined },
+export function runInitScriptFiles(
+  server: InitializingServer,
   clientArgs: readonly string[],
   env: ReadonlyMap<string, string>,
   log: (text: string) => Promise<void>,
+): Promise<number> {
+  return forEachInitScript(server, listInitScripts(server.process), async (state, path, extension) => {
+    await log(`/usr/local/bin/docker-entrypoint.sh: ${extension ? "running" : "ignoring"} ${path}`);
+    if (!extension) return 0;
+    const args = scriptCommand(path, extension, clientArgs);
+    return runOrSkipScript(server.process, state, path, args && { args, env });
+  });
+}
+
+/** Calls `run` for each file until it returns a code other than 0, and records what was skipped in the seed. */
+export async function forEachInitScript(
+  server: InitializingServer,
+  paths: readonly string[],
+  run: (state: SqlInitialization, path: string, extension: string | undefined) => Promise<number>,
 ): Promise<number> {
   const { process } = server;
   const state = new SqlInitialization();
   server.initialization = state;
   if (process.trace) process.trace.supervisor.options.knowledge.servers.hasRunInitScripts = true;
 
-  for (const path of listInitScripts(process)) {
+  for (const path of paths) {
     const [, extension] = INIT_SCRIPT.exec(path) ?? [];
-    await log(`/usr/local/bin/docker-entrypoint.sh: ${extension ? "running" : "ignoring"} ${path}`);
-    if (!extension) continue;
-    const args = scriptCommand(path, extension, clientArgs);
-    const code = await runOrSkipScript(process, state, path, args && { args, env });
+    const code = await run(state, path, extension);
     if (code !== 0) return code;
   }
 

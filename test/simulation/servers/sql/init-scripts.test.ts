@@ -24,6 +24,15 @@ describe("init scripts", () => {
     expect(await sql("SELECT 1")).toBe("1");
   });
 
+  it.each([
+    ["postgres:16", "a.sh B.sh init_a.sh init.sh"],
+    ["postgres:16-alpine", "B.sh a.sh init.sh init_a.sh"],
+  ])("of %s run in the order of the image's locale", async (image, order) => {
+    const before = `cd ${SCRIPTS}; touch init.sh init_a.sh B.sh a.sh; cd /`;
+    const { log } = await databases().server(image, { before });
+    expect(log().match(/(?<=initdb\.d\/)\S+/g)).toEqual(order.split(" "));
+  });
+
   // Each script must leave only the row 1 in the table t.
   it.each([
     [
