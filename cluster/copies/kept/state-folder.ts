@@ -1,4 +1,5 @@
 /** Saves a cluster that is in memory as a state folder, with a config file that starts it. */
+import { flushCopyInBackground } from "../../state/flush.js";
 import { mkdtempSync } from "node:fs";
 import path from "node:path";
 import { assertDiskRoom } from "../../../host/files/disk-headroom.js";
@@ -87,6 +88,8 @@ export async function saveAsStateFolder(plane: ControlPlane, folder: string): Pr
   // The tokens and certificates in the cluster's objects stay valid.
   if (config.hasOwnCa) await saveCredentials(folder, config.credentials);
   if (flags.clock !== "real") await clockFile(folder).write(plane.time.clock.now());
+  // A server in a fork may have skipped its syncs, and one that was stopped cleanly will not make up for them.
+  if (images?.hasServers) await flushCopyInBackground(folder, folder);
   const configFile = path.join(folder, "mockube.yaml");
   await writeFileAtomic(configFile, `${JSON.stringify(flags, undefined, 2)}\n`);
   // The command of `mockube run --image` has come in a request, so it must never become an option.

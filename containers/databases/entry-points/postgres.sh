@@ -17,9 +17,20 @@ mockube::check_data() {
     [ "$written_by" = "$mockube_series" ] || mockube::refuse_data "$folder" "$mockube_product $written_by"
   fi
   [ ! -L "$mockube_own_folder/status" ] || return 0
+  [[ -z $mockube_is_temporary_copy || ! -e $folder/postmaster.pid ]] || mockube::skip_syncs "$@"
   # In the image, the server is process 1, so it knows that an earlier container's lock is stale. Here a probe may have that PID.
   rm -f "$folder/postmaster.pid"
   ln -s "$(realpath -m "$folder")/postmaster.pid" "$mockube_own_folder/status"
+}
+
+# The copy of a running server would sync every file before it recovers. The server itself tells whether the container
+# asks for syncs: it reads the container's files and arguments after a file that turns them off.
+mockube::skip_syncs() {
+  local config trial=$mockube_own_folder/without-syncs.conf
+  config=$("$mockube_server" "$@" -C config_file 2>/dev/null) || return 0
+  printf "fsync = off\ninclude '%s'\n" "${config//\'/\'\'}" >"$trial"
+  [ "$("$mockube_server" "$@" -c "config_file=$trial" -C fsync 2>/dev/null)" = off ] || return 0
+  mockube_extra_arguments+=(-c fsync=off)
 }
 
 file_env() { mockube::read_variable "$@"; }

@@ -101,12 +101,17 @@ describe.skipIf(!RELEASES.postgres)("a test's fork of PostgreSQL", () => {
     expect(notices).toEqual(["db", "replica"].map((name) => expect.stringContaining(`${name} will run its start script again`)));
   });
 
-  it("leaves the server running for any other copy, and names what that loses", async () => {
+  it("leaves the server running for any other copy, names what that loses, and syncs it only if it asks to", async () => {
     const { cluster, notices } = await startServer("postgres");
     await sql(cluster, SEED);
     await using fork = await cluster.fork();
     expect(await sql(fork, NEXT_ORDER)).toMatchObject([{ visits: 0 }]);
     expect(await countStarts(cluster)).toBe(1);
+    expect(await sql(fork, "SHOW fsync")).toEqual([{ fsync: "off" }]);
+    expect((await fork.exec("pod/db", ["sh", "-c", "grep ^fsync $PGDATA/*.conf"])).stdout).toBe("");
+    await sql(cluster, "ALTER SYSTEM SET fsync = on");
+    await using syncing = await cluster.fork();
+    expect(await sql(syncing, "SHOW fsync")).toEqual([{ fsync: "on" }]);
     expect(notices).toEqual([expect.stringMatching(/pod default.db .* unlogged tables will be empty/)]);
   });
 

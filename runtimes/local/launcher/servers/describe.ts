@@ -113,6 +113,7 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     mountPaths: volumes.map((volume) => volume.path),
     variables: Object.keys(container.env),
     note: logNote,
+    isTemporaryCopy: image.isResumed && start.settings.isShortLived === true,
   });
   const aliases = [...server.programs, ...(server.toolNames ?? []), ...USER_PROGRAMS];
   const ownFiles: GeneratedFile[] = [

@@ -17,6 +17,8 @@ export interface ScriptFacts {
   readonly variables: readonly string[];
   /** What to log before the server starts. */
   readonly note: string;
+  /** Whether the container continues in a fork or a restore of a cluster that has no state folder. */
+  readonly isTemporaryCopy: boolean;
 }
 
 /** The name by which the script is called chooses what it does. */
@@ -38,6 +40,7 @@ export function buildServerScript(server: InstalledServer, bash: string, facts: 
     server_uid: String(server.user.uid),
     own_folder: facts.folder,
     note: facts.note,
+    is_temporary_copy: facts.isTemporaryCopy ? "yes" : "",
     seed_file: SEED_FILE,
     file_variables: facts.variables
       .flatMap((name) => /^(.*)_FILE$/.exec(name)?.[1] ?? [])
