@@ -48,6 +48,14 @@ export interface VolumeFiles {
   usedBytes(volume: PersistentVolume): number | undefined;
 }
 
+/** The TCP ports on which local programs listen. Their addresses are not known. */
+interface LocalPorts {
+  /** Undefined unless a local program serves the pod, and has a network of its own, so that all its ports are seen. */
+  find(uid: string): readonly number[] | undefined;
+  /** The ports are polled, so call this before an answer that names them. */
+  refresh(): Promise<void>;
+}
+
 /** The complete manifest of an object that a new cluster has. */
 export type BuiltInObject = ApiObject & { readonly apiVersion: string; readonly kind: string };
 
@@ -69,6 +77,7 @@ export interface CheckContext extends ContainerFacts, AdviceReader, SearchContex
   readonly skipHistory: SkipHistory;
   readonly dataHistory: DataHistory;
   readonly volumeFiles: VolumeFiles;
+  readonly localPorts: LocalPorts;
   /** Why the last pod that a Job deleted had failed, by the Job's UID, and why a Helm test had, by `keyOfObject`. */
   readonly deletedPods: Map<string, Advice>;
   /** The deleted pods that had these addresses last. */

@@ -59,6 +59,10 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
     skipHistory,
     dataHistory: new DataHistory({ folder: logFolder, informers, log, store: storage.store }),
     volumeFiles: lazyVolumeFiles(() => getPods()?.volumeFiles),
+    localPorts: {
+      find: (uid) => getPods()?.mappedImages.findAllPorts(uid),
+      refresh: async () => getPods()?.mappedImages.refreshPorts(),
+    },
     proxyRecord: parts.proxyRecord,
     deletedPods: new BoundedMap(MAX_JOBS_WITH_DELETED_PODS),
     formerAddresses: new BoundedMap(MAX_FORMER_ADDRESSES),

@@ -22,13 +22,14 @@ export function explainLookupError(
 }
 
 /** `address` is what `host` has resolved to. */
-export function explainConnectError(
+export async function explainConnectError(
   context: CheckContext,
   error: Error,
   { host, address, port }: { readonly host: string; readonly address: string; readonly port: number },
-): Error {
+): Promise<Error> {
   if (!(error instanceof ConnectError)) return error;
   const { code, refusal } = error;
+  if (refusal.reason === "closed" && !refusal.open) await context.localPorts.refresh();
   const attempt = { host: address, port, refusal, from: API_ADDRESS };
   return withCause(
     code,

@@ -81,8 +81,8 @@ export function createHostAccess(plane: ControlPlane): HostAccess {
       if (gatewayAddress) return gatewayAddress;
       throw plane.listeners.dns ? explainLookupError(plane.evidence.checkContext, error, host, namespace) : error;
     });
-    return pods.streamingRuntime.connect(address, port).catch((error: Error) => {
-      throw explainConnectError(plane.evidence.checkContext, error, { host, address, port });
+    return pods.streamingRuntime.connect(address, port).catch(async (error: Error) => {
+      throw await explainConnectError(plane.evidence.checkContext, error, { host, address, port });
     });
   };
 

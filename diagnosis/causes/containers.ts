@@ -13,7 +13,8 @@ import { maskSecrets } from "../containers/secret-masking.js";
 import type { CheckContext } from "../context.js";
 import { variablesOf } from "../evidence/injected.js";
 import { quoteOutput } from "../evidence/log-excerpt.js";
-import { describeRealSetup, describeRealSockets, isRealContainer } from "../evidence/real-containers.js";
+import { describeProcessSockets } from "../evidence/process-sockets.js";
+import { describeRealSetup, isRealContainer } from "../evidence/real-containers.js";
 import { describeClosedPort, isClosed } from "../evidence/sockets.js";
 import type { Advice } from "../findings/advice.js";
 import { nameOf } from "../findings/cause-id.js";
@@ -110,7 +111,7 @@ export function adviseOnProbe(
     return { ...advice, isFailure: true, isMismatch: true, facts: [...facts, fails, ...handlerFacts, ...timing] };
   }
   const { cause, facts } = withProbeError(context, pod, fails, failure, hasKilled);
-  const sockets = failure.closed && !hasKilled ? describeRealSockets(context, pod) : [];
+  const sockets = failure.closed && !hasKilled ? describeProcessSockets(context, pod) : [];
   const isOnlyThisPod = failure.probe === "readinessProbe" && hasReadySiblings(context.informers, pod);
   return {
     isFailure: true,

@@ -64,13 +64,20 @@ interface CollectedFindings {
   readonly context: CheckContext;
 }
 
+interface CheckScope {
+  readonly namespace?: string | undefined;
+  readonly minUptimeMs?: number;
+  /** Whether a test has just failed. Its cleanup may have ended a write loop. */
+  readonly afterFailure?: boolean;
+}
+
 /** Returns the findings as data. `translate` is only for rules that quote another finding. */
 export async function collectFindings(
   context: CheckContext,
   translate: PhraseTranslator,
-  namespace?: string,
-  minUptimeMs = 0,
+  { namespace, minUptimeMs = 0, afterFailure }: CheckScope,
 ): Promise<CollectedFindings> {
+  await context.localPorts.refresh();
   const { informers } = context;
   const checkContext = withNameCache(context);
   const rawFindings = [...checkUnusedMappings(context), ...checkUnmatchedRealImages(context)];
@@ -81,8 +88,9 @@ export async function collectFindings(
   }
   for (const name of namespace ? [namespace] : namesOf(informers.informer(NAMESPACES).list()))
     rawFindings.push(...checkDeletedHooks(checkContext, name));
-  rawFindings.push(...(await findWriteLoops(checkContext, (object) => !namespace || object.namespace === namespace)));
-  rawFindings.push(...findRefusedUpdates(context, ({ ref }) => !namespace || ref.namespace === namespace));
+  const isInScope = (object: { readonly namespace?: string }): boolean => !namespace || object.namespace === namespace;
+  rawFindings.push(...(await findWriteLoops(checkContext, isInScope, afterFailure)));
+  rawFindings.push(...findRefusedUpdates(context, ({ ref }) => isInScope(ref)));
   rawFindings.push(...findDataProblems(context, namespace));
   const warned = withErasureWarnings(context);
   rawFindings.unshift(...listUnsilencedWarnings(warned, namespace));
@@ -104,7 +112,7 @@ export async function collectFindings(
 
 export async function checkCluster(context: CheckContext, namespace?: string, minUptimeMs = 0): Promise<CheckReport> {
   const translate = translatorFor(context);
-  const collected = await collectFindings(context, translate, namespace, minUptimeMs);
+  const collected = await collectFindings(context, translate, { namespace, minUptimeMs });
   // Remove duplicates. For example, workloads that share a Secret can each report the same problem with it.
   const unique = new Map<string, Finding>();
   for (const raw of collected.findings) {

@@ -5,47 +5,16 @@
 import type { Volume, VolumeMount } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { incidental, type Phrase, say } from "../../client/explanations/phrase.js";
-import type { NetworkAddress } from "../../containers/contract/index.js";
 import { TOKEN_MOUNT } from "../../kubelet/placeholder/ports.js";
-import { containersOf, type InspectedContainer } from "../containers/inspected.js";
+import type { InspectedContainer } from "../containers/inspected.js";
 import { maskSecrets } from "../containers/secret-masking.js";
 import type { CheckContext } from "../context.js";
-import { nameOf } from "../findings/cause-id.js";
 import { formatList } from "../findings/finding.js";
-import { formatSockets, isClosed } from "./sockets.js";
 
 const DEFAULT_FILE_MODE = 0o644;
 
 export const isRealContainer = (context: CheckContext, { pod, container }: InspectedContainer): boolean =>
   context.realRunOf(pod.metadata.uid ?? "", container.name) !== undefined;
-
-function findRealSockets(context: CheckContext, pod: Pod): readonly NetworkAddress[] | undefined {
-  for (const { container } of containersOf(pod)) {
-    const sockets = context.evidence(pod.metadata.uid ?? "", container.name)?.listRealSockets?.();
-    if (sockets) return sockets;
-  }
-  return undefined;
-}
-
-/** Says where a pod with a running real container listens. */
-export function describeRealSockets(context: CheckContext, pod: Pod): Phrase[] {
-  const sockets = findRealSockets(context, pod);
-  if (!sockets) return [];
-  // With hostNetwork, they can belong to any pod of the node.
-  const owner = pod.spec.hostNetwork ? pod.spec.nodeName : nameOf(pod);
-  return sockets.length > 0
-    ? [say`at the moment, ${owner} listens on ${formatSockets(sockets)}`]
-    : [say`at the moment, ${owner} listens on no TCP port`];
-}
-
-/** Whether a pod that runs nothing simulated listens, but not on this port. One that has no port yet may still be starting. */
-export function listensElsewhere(context: CheckContext, pod: Pod, port: number): boolean {
-  const isReal = containersOf(pod).every(
-    (target) => target.status.state?.terminated || isRealContainer(context, target),
-  );
-  const sockets = (isReal && findRealSockets(context, pod)) || [];
-  return sockets.length > 0 && isClosed(port, sockets);
-}
 
 function formatSource({ name, ...source }: Volume): string {
   if (source.configMap) return `ConfigMap ${source.configMap.name}`;

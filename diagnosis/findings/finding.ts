@@ -89,6 +89,8 @@ export interface FindingContent
   readonly danglingId?: string | undefined;
   /** Whether `mockube why` already prints this problem as a reason. The finding then adds only the field's name. */
   readonly repeatsReasons?: boolean;
+  /** Whether it quotes a controller that says that its own object is not ready. */
+  readonly isVerdict?: boolean;
   /** Set for a note on the settings that a server has ignored. `why` prints it only for a pod. */
   readonly isAboutSettings?: boolean;
   /** Other objects that the map marks, such as the claim of a workload. */

@@ -158,9 +158,9 @@ export function retarget(
   return ifSo(say`unless the pods should serve port ${port.targetPort}`, fix);
 }
 
-/** Lists the ports that are open to other pods. */
+/** Lists the ports that are open to other pods. The address of a local program's port is not known. */
 export const reachablePorts = (open: readonly NetworkAddress[]): number[] => [
-  ...new Set(open.flatMap(({ address, port }) => (isLoopback(address) ? [] : port))),
+  ...new Set(open.flatMap(({ address, port }) => (!address || isLoopback(address) ? [] : port))),
 ];
 
 /** Says why a Service, or one of its ports, has no ready endpoint. Returns undefined if it has one. */

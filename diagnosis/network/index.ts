@@ -10,7 +10,7 @@ import { servicesAt } from "../../kubelet/kube-proxy/index.js";
 import type { NetworkFailure } from "../../kubelet/pod/refusals.js";
 import { maskHost } from "../containers/secret-masking.js";
 import { findServiceLinks } from "../evidence/injected.js";
-import { describeRealSockets } from "../evidence/real-containers.js";
+import { describeProcessSockets } from "../evidence/process-sockets.js";
 import { describeClosedPort, isClosed } from "../evidence/sockets.js";
 import { formatList } from "../findings/finding.js";
 import { declaredPorts, podAt, selectedPods, selectorOf } from "../objects/services.js";
@@ -119,7 +119,7 @@ export function explainClosedPort(
   if (!open?.length) {
     if (!server) return { because };
     const cause = isPodReady(server) ? { because } : blame(inquiry, topWorkloadOf(inquiry.informers, server), because);
-    return { ...cause, facts: describeRealSockets(inquiry, server) };
+    return { ...cause, facts: describeProcessSockets(inquiry, server) };
   }
   const isRetargeted = typeof servicePort?.targetPort === "number" && servicePort.targetPort !== closed;
   if (isRetargeted || (server && !isClosed(closed, open))) return { because, isOver: true };

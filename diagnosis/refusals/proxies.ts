@@ -4,6 +4,7 @@ import { INGRESS_CONTROLLER } from "../../api/kinds/networking/networkpolicy/bui
 import { SERVICES } from "../../client/api.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { CheckContext, CheckRule } from "../context.js";
+import { findSockets } from "../evidence/process-sockets.js";
 import { causeIdOf, nameFrom } from "../findings/cause-id.js";
 import { explainEndpoints, type NetworkCause, OVER } from "../network/endpoints.js";
 import { explainClosedPort } from "../network/index.js";
@@ -42,7 +43,7 @@ function explainBackend(
   if (refusal.reason !== "closed") return (port && explainEndpoints(context, service, port)) ?? OVER;
 
   const server = podAt(context.informers, refusal.endpoint.address);
-  const isUncertain = !server || !context.findListeners(server.metadata.uid ?? "", refusal.endpoint.port);
+  const isUncertain = !server || !findSockets(context, server, refusal.endpoint.port);
   return { ...explainClosedPort(context, { port: port?.port ?? 0, server, service }, refusal), isUncertain };
 }
 

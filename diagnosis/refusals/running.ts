@@ -8,7 +8,8 @@ import { servicesAt } from "../../kubelet/kube-proxy/index.js";
 import type { NetworkFailure, RefusalEntry } from "../../kubelet/pod/refusals.js";
 import { containersOf, type InspectedContainer } from "../containers/inspected.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { isRealContainer, listensElsewhere } from "../evidence/real-containers.js";
+import { findSockets } from "../evidence/process-sockets.js";
+import { isRealContainer } from "../evidence/real-containers.js";
 import { causeIdOf, nameOf } from "../findings/cause-id.js";
 import { latestBy } from "../objects/fields.js";
 import { podAt } from "../objects/services.js";
@@ -31,10 +32,7 @@ function isCertain(context: CheckContext, { host = "", refusal }: NetworkFailure
   if (refusal.reason !== "closed") return true;
   const { address, port } = refusal.endpoint;
   const server = podAt(context.informers, address);
-  if (!server) return false;
-  return (
-    context.findListeners(server.metadata.uid ?? "", port) !== undefined || listensElsewhere(context, server, port)
-  );
+  return server !== undefined && findSockets(context, server, port) !== undefined;
 }
 
 /** Whether a policy keeps dropping the packets of a connection that the program is still waiting for. */

@@ -10,6 +10,7 @@ import type { NetworkAddress } from "../../containers/contract/index.js";
 import { HANDLERS, PROBES } from "../containers/inspected.js";
 import { settingsOf, withoutComments } from "../containers/settings.js";
 import type { CheckContext, CheckRule } from "../context.js";
+import { findSockets } from "../evidence/process-sockets.js";
 import { describeClosedPort, isClosed } from "../evidence/sockets.js";
 import { formatList, formatObject, type OwnFinding } from "../findings/finding.js";
 import { reachablePorts, retarget } from "../network/endpoints.js";
@@ -146,13 +147,14 @@ function checkClosedPort(
   const pods = selectedPods(context.informers, namespace, selector).filter(isPodReady).slice(0, MAX_EXAMINED_PODS);
   // The add-ons serve only some of the real ones' ports.
   if (pods.some(isAddon)) return undefined;
-  const results = pods.map(({ metadata: { name = "", uid = "" }, spec }) => {
+  const results = pods.map((pod) => {
+    const { metadata, spec } = pod;
     const target =
       typeof targetPort === "number"
         ? targetPort
         : declaredPorts(spec).find((other) => other.name === targetPort)?.containerPort;
-    const open = target && !spec.hostNetwork ? context.findListeners(uid, target) : undefined;
-    return target && open && isClosed(target, open) ? { name, target, open } : undefined;
+    const open = target && !spec.hostNetwork ? findSockets(context, pod, target) : undefined;
+    return target && open && isClosed(target, open) ? { name: metadata.name ?? "", target, open } : undefined;
   });
   const [closed] = results;
   if (!closed || results.includes(undefined)) return undefined;
@@ -172,7 +174,7 @@ function checkClosedPort(
 /** Returns where a pod listens instead, if it certainly does not serve the port. */
 function findOtherSockets(context: CheckContext, pod: Pod, port: number): readonly NetworkAddress[] | undefined {
   if (pod.spec.hostNetwork || isAddon(pod)) return undefined;
-  const open = context.findListeners(pod.metadata.uid ?? "", port);
+  const open = findSockets(context, pod, port);
   if (!open || !isClosed(port, open)) return undefined;
   const mayBeStarting =
     open.length === 0 && declaredPorts(pod.spec).some(({ containerPort }) => containerPort === port);

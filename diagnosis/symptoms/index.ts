@@ -169,13 +169,7 @@ export function reportSymptoms(
     groupOf,
   );
   return [...groups.values()].flatMap((group) => {
-    const finding = { ...describe(group), concerns: group.map(({ about }) => about) };
+    const finding = { ...describe(group), concerns: group.map(({ about }) => about), isVerdict: group.some(isVerdict) };
     return group[0].path.some(({ object }) => isIgnored(finding, ignoredCodesOf(object))) ? [] : finding;
   });
-}
-
-/** Returns the findings for the objects whose controllers say that they are not ready. */
-export function findReportedFailures(context: CheckContext): RawFinding[] {
-  const symptoms = findSymptoms(context, {}).filter((symptom) => isVerdict(symptom) || symptom.source === "event");
-  return reportSymptoms(context, symptoms, []).filter(({ code }) => code === "ReportsFailure");
 }

@@ -110,6 +110,7 @@ export async function explain(
   target: ExplainTarget,
   options: ExplainOptions,
 ): Promise<Explanation> {
+  await context.localPorts.refresh();
   const question = await ask(context, target, options);
   const { kind, ref, stored, checked, chains, now, translate, withLogs } = question;
   const toLine = (phrase: Phrase): string => escapeControlCharacters(translate(phrase));

@@ -1,6 +1,9 @@
 /** Collects what an answer adds below its causes and findings. */
 import type { Phrase } from "../../client/explanations/phrase.js";
+import type { CheckContext } from "../context.js";
 import { addLog } from "../evidence/log-excerpt.js";
+import type { PhraseTranslator } from "../findings/sentence.js";
+import type { CheckSubject } from "../objects/workloads.js";
 import { describeClientRefusals } from "../refusals/clients.js";
 import { describeProxyRefusals } from "../refusals/proxies.js";
 import { describeRoutineRefusals } from "../refusals/running.js";
@@ -14,12 +17,26 @@ import type { Question } from "./types.js";
 /** Describes the failed operations that are no findings, each with its facts on further lines. */
 export function describeRefusals({ context, checked, translate }: Question): string[] {
   if (!checked) return [];
-  return [
-    ...describeRoutineRefusals(context, checked),
-    ...describeProxyRefusals(context, checked),
-    ...describeClientRefusals(context, checked),
-  ].map((lines) => addLog(context, checked.ref, lines, undefined, translate).message);
+  const ofClients = describeClientRefusals(context, checked);
+  return [...describeOwnRefusals(context, checked, translate), ...toMessages(context, checked, ofClients, translate)];
 }
+
+/** Describes what an object's containers or its proxy were refused, unless that is a finding. */
+export function describeOwnRefusals(
+  context: CheckContext,
+  subject: CheckSubject,
+  translate: PhraseTranslator,
+): string[] {
+  const refusals = [...describeRoutineRefusals(context, subject), ...describeProxyRefusals(context, subject)];
+  return toMessages(context, subject, refusals, translate);
+}
+
+const toMessages = (
+  context: CheckContext,
+  { ref }: CheckSubject,
+  refusals: readonly (readonly Phrase[])[],
+  translate: PhraseTranslator,
+): string[] => refusals.map((lines) => addLog(context, ref, lines, undefined, translate).message);
 
 export function describeSetup({ context, ref, checked }: Question, causes: readonly StatedCause[]): Phrase[] {
   if (!checked) return describeAssumedUsage(context, ref);

@@ -1,5 +1,6 @@
 /** A cluster's image mappings, from its options and from `mockube run --image`, and the containers that they serve. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
@@ -18,6 +19,8 @@ import { checkSharedClaims, sharingWorkload } from "./sharing.js";
 
 /** Keeps a mistyped replica count from exhausting the machine. docs/reference/programs.md states this limit. */
 const MAX_PROCESSES = 50;
+/** The user may have suspended a `mockube run`, which then answers nothing. */
+const REFRESH_TIMEOUT_MS = 2000;
 
 /** What the cluster knows about a mapping. The cluster only displays the command, and the launcher runs it. */
 export interface AttachedMapping extends MappingSummary, Pick<ImageMapping, "ports"> {
@@ -252,6 +255,27 @@ export class MappedImages {
   /** The ports on which the local processes of the pod with this UID listen. */
   listeningPortsOf(uid: string): number[] {
     return this.processesOf(uid).flatMap(({ listeningPorts }) => listeningPorts);
+  }
+
+  /** The same, if they have the pod's network. On the host's network, only declared ports are watched. */
+  findAllPorts(uid: string): number[] | undefined {
+    const processes = this.processesOf(uid);
+    const inPodNetworks = this.processesInPodNetworks();
+    const areAllSeen = processes.length > 0 && processes.every((shared) => inPodNetworks.includes(shared));
+    return areAllSeen ? this.listeningPortsOf(uid) : undefined;
+  }
+
+  /** Has the launchers report the ports now, as they do before a sample. */
+  async refreshPorts(): Promise<void> {
+    const samples = this.processesInPodNetworks().map((shared) => shared.sample());
+    if (samples.length === 0) return;
+    await Promise.race([Promise.all(samples), sleep(REFRESH_TIMEOUT_MS, undefined, { ref: false })]);
+  }
+
+  private processesInPodNetworks(): SharedProcess[] {
+    return this.launchers
+      .filter(({ network }) => network === "pod")
+      .flatMap(({ processes }) => [...processes.values()]);
   }
 
   /** Lets local processes reach the real containers of a pod at these ports. */

@@ -78,7 +78,7 @@ export class Observer {
   async observe(cluster: Cluster, refused: readonly FileFinding[]): Promise<StepOutcome> {
     const { timeoutMs, minUptimeMs } = refused.length > 0 ? { timeoutMs: 0, minUptimeMs: 0 } : this.options;
     const context = await this.inspect(cluster, { timeoutMs, minUptimeMs });
-    const collected = await collectFindings(context, wordLeniently, undefined, timeoutMs > 0 ? minUptimeMs : 0);
+    const collected = await collectFindings(context, wordLeniently, { minUptimeMs: timeoutMs > 0 ? minUptimeMs : 0 });
 
     const refusals = refused.map((finding) => ({
       finding: { ...finding, message: maskValuesOf(this.secrets, finding.message) },

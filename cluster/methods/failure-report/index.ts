@@ -1,4 +1,4 @@
-/** The report for a failed test. To report something new, add a section to `SECTIONS`. */
+/** The report for a failed test. It has the findings of `mockube check`, so only what a test alone knows needs a new section. */
 
 import { inEnglish } from "../../../client/explanations/phrase.js";
 import { describeFault } from "../../../diagnosis/records/faults.js";
@@ -9,15 +9,15 @@ import type { CallContext } from "../context/call-context.js";
 import { describeCollectedObjects } from "./collected-objects.js";
 import { describeDroppedFields } from "./dropped-fields.js";
 import {
-  describeOtherErrors,
-  describeRefusedUpdates,
-  describeReportedFailures,
+  collectReportFindings,
+  describeFindings,
+  describeRefusedOperations,
   describeSkippedCommands,
-  describeWriteLoops,
-} from "./errors.js";
+  type ReportFindings,
+} from "./findings.js";
 import { describeKeptCluster } from "./kept-cluster.js";
-import { describeLocalOutput, describeRefusedDrivers } from "./local-programs.js";
 import { describeMissingObjects } from "./missing-objects.js";
+import { describeOutput } from "./program-output.js";
 import { describeRefusedRequests } from "./refused-requests.js";
 import { describeUnreadyObjects } from "./unready-objects.js";
 
@@ -25,7 +25,7 @@ import { describeUnreadyObjects } from "./unready-objects.js";
 export interface DiagnoseOptions {
   /**
    * The test's error message. Details that it already contains are omitted from the report. With a message, the report
-   * also lists the last 404s, and says how to open the test's cluster. With a manual clock, it says how to replay the test.
+   * also has the warnings of `check` and the last 404s, and says how to open the test's cluster. With a manual clock, it says how to replay the test.
    */
   readonly failure?: string;
 }
@@ -36,19 +36,22 @@ export type Diagnose = (options?: DiagnoseOptions) => Promise<string>;
 /** A costly entry is a function, which is called only if there is room for it. It returns "" if its problem has ended. */
 type SectionEntry = string | (() => Promise<string>);
 
+interface SectionInput {
+  readonly context: CallContext;
+  readonly findings: ReportFindings;
+  readonly unready: readonly SectionEntry[];
+  /** The test's error and the earlier sections. */
+  readonly said: string;
+}
+
 interface DiagnosisSection {
   readonly title: string;
   /** The maximum number of entries that are shown. */
   readonly max: number;
-  /**
-   * Returns one message per finding, most important first. A message may span several lines. `said` has the test's error
-   * and the earlier sections.
-   */
-  find(
-    context: CallContext,
-    afterFailure: boolean,
-    said: string,
-  ): readonly SectionEntry[] | Promise<readonly SectionEntry[]>;
+  /** Whether the section is left out unless a test has failed. */
+  readonly needsFailure?: true;
+  /** Returns one message per finding, most important first. A message may span several lines. */
+  find(input: SectionInput): readonly SectionEntry[];
 }
 
 /** The latest come first. */
@@ -59,32 +62,53 @@ const describeInjectedFaults = ({ checkContext }: CallContext): string[] =>
     .reverse();
 
 const SECTIONS: readonly DiagnosisSection[] = [
-  { title: "Still waiting", max: 3, find: ({ pendingWaits }) => [...pendingWaits].map((describe) => describe()) },
-  { title: "Injected faults", max: 5, find: describeInjectedFaults },
+  { title: "Still waiting", max: 3, find: ({ context }) => [...context.pendingWaits].map((describe) => describe()) },
+  { title: "Injected faults", max: 5, find: ({ context }) => describeInjectedFaults(context) },
+  { title: "Failed calls of fetch", max: 3, find: ({ context }) => [...context.failedConnections.values()].reverse() },
   {
-    title: "Failed calls of fetch",
+    title: "Objects that report a failure",
     max: 3,
-    find: ({ failedConnections }) => [...failedConnections.values()].reverse(),
+    find: ({ findings, said }) => describeFindings(findings, "verdicts", said),
   },
-  { title: "Objects that report a failure", max: 3, find: describeReportedFailures },
-  { title: "Not ready in this test's cluster", max: 3, find: describeUnreadyObjects },
-  { title: "Refused database drivers", max: 3, find: (context, _, said) => describeRefusedDrivers(context, said) },
-  { title: "Other errors", max: 3, find: describeOtherErrors },
-  { title: "Write loops", max: 3, find: describeWriteLoops },
-  { title: "Skipped commands", max: 3, find: describeSkippedCommands },
-  { title: "Refused requests", max: 5, find: describeRefusedRequests },
+  { title: "Not ready in this test's cluster", max: 3, find: ({ unready }) => unready },
+  {
+    title: "Findings of mockube check",
+    max: 5,
+    find: ({ findings, said }) => describeFindings(findings, "problems", said),
+  },
+  {
+    title: "Refused in pods and proxies",
+    max: 3,
+    needsFailure: true,
+    find: ({ findings, said }) => describeRefusedOperations(findings, said),
+  },
+  { title: "Write loops", max: 3, find: ({ findings, said }) => describeFindings(findings, "writeLoops", said) },
+  { title: "Skipped commands", max: 3, find: ({ findings }) => describeSkippedCommands(findings) },
+  { title: "Refused requests", max: 5, find: ({ context }) => describeRefusedRequests(context) },
   {
     title: "Objects that were not found",
     max: 3,
-    find: (context, afterFailure) => (afterFailure ? describeMissingObjects(context) : []),
+    needsFailure: true,
+    find: ({ context }) => describeMissingObjects(context),
   },
-  { title: "Fields of refused updates", max: 3, find: describeRefusedUpdates },
-  { title: "Fields that were not stored", max: 5, find: describeDroppedFields },
-  { title: "Deleted by the garbage collector", max: 3, find: describeCollectedObjects },
+  {
+    title: "Fields of refused updates",
+    max: 3,
+    find: ({ findings, said }) => describeFindings(findings, "refusedUpdates", said),
+  },
+  { title: "Fields that were not stored", max: 5, find: ({ context }) => describeDroppedFields(context) },
+  { title: "Deleted by the garbage collector", max: 3, find: ({ context }) => describeCollectedObjects(context) },
   {
     title: "Output of local programs",
     max: 5,
-    find: (context, afterFailure, said) => (afterFailure ? describeLocalOutput(context, said) : []),
+    needsFailure: true,
+    find: ({ context, said }) => describeOutput(context, "local", said),
+  },
+  {
+    title: "Output of real containers",
+    max: 3,
+    needsFailure: true,
+    find: ({ context, said }) => describeOutput(context, "real", said),
   },
 ];
 
@@ -114,10 +138,13 @@ export const createDiagnoseCall =
   async (options = {}) => {
     validateCallOptions("diagnose", options, { failure: text });
     await plane.time.startupGate.wait();
+    const afterFailure = Boolean(options.failure);
+    const unready = describeUnreadyObjects(context);
+    const findings = await collectReportFindings(context.checkContext, afterFailure, new Set(unready.keys()));
     const report: string[] = [];
-    for (const section of SECTIONS) {
+    for (const section of SECTIONS.filter(({ needsFailure }) => afterFailure || !needsFailure)) {
       const said = [options.failure, ...report].join("\n");
-      const entries = await section.find(context, Boolean(options.failure), said);
+      const entries = section.find({ context, findings, unready: [...unready.values()], said });
       const formatted = await formatSection(section, entries, options.failure);
       if (formatted) report.push(formatted);
     }
