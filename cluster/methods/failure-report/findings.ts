@@ -42,7 +42,10 @@ const NOTES_OF_TROUBLE: ReadonlySet<FindingCode> = new Set([
 ]);
 
 /** Tests also use the report to assert that nothing is wrong, so a likely mistake is shown only after a failure. */
-function sectionOf({ code, severity, isVerdict }: RawFinding, afterFailure: boolean): FindingSection | undefined {
+function sectionOf(
+  { code, severity, isVerdict, repeatsReasons }: RawFinding,
+  afterFailure: boolean,
+): FindingSection | undefined {
   if (isVerdict) return "verdicts";
   if (code === NOT_RUN) return "skipped";
   if (code === "WriteLoop") return "writeLoops";
@@ -50,7 +53,8 @@ function sectionOf({ code, severity, isVerdict }: RawFinding, afterFailure: bool
   // The section on fields that were not stored has it, along with its request.
   if (code === "PrunedField") return undefined;
   if (severity === "error") return "problems";
-  const isTrouble = severity === "warning" || NOTES_OF_TROUBLE.has(code);
+  // `why` states some notes as causes, such as a selector that leaves a Service without endpoints.
+  const isTrouble = severity === "warning" || repeatsReasons || NOTES_OF_TROUBLE.has(code);
   return isTrouble && afterFailure ? "problems" : undefined;
 }
 
@@ -82,8 +86,10 @@ export async function collectReportFindings(
 const firstLineOf = (text: string): string => text.split("\n", 1)[0];
 
 /** A finding that has the same fix as an earlier message, such as a failed fetch, has the same cause. */
-const isSaid = ({ message, fix, hasFix }: Finding, said: string): boolean =>
-  said.includes(firstLineOf(message)) || (hasFix === true && said.includes(fix));
+function isSaid({ object, message, fix, hasFix }: Finding, said: string): boolean {
+  if (!said.includes(object.name)) return false;
+  return said.includes(firstLineOf(message)) || (hasFix === true && said.includes(fix));
+}
 
 const SEVERITY_RANKS = { error: 0, warning: 1, note: 2 };
 

@@ -39,6 +39,29 @@ describe.skipIf(!hasNamespaces())("the reports about a local program", () => {
     for (const report of await reportsOf(cluster)) expect(report).toContain("| cache is cold");
   });
 
+  it("name the port on which it listens if a Service forwards to another", async () => {
+    const { cluster } = await start(node(`http.createServer((_, r) => r.end()).listen(4000, () => console.log("up"))`));
+    const service = (port: number) => ({
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name: `to-${port}` },
+      spec: { selector: { app: "app" }, ports: [{ port }] },
+    });
+    await cluster.apply([service(80), service(4000)]);
+    await startPod(cluster, "app");
+    await expect.poll(() => cluster.logs("pod/app")).toContain("up");
+
+    await expect(cluster.fetch("http://to-80")).rejects.toThrow(/port 80\n.*app listens on 4000/);
+    const closed = "app does not listen on port 80, only on 4000";
+    expect((await cluster.why("service/to-80")).text).toContain(closed);
+    expect(await cluster.diagnose({ failure: "failed" })).toContain(closed);
+    // The port may be open only on localhost, so no fix points the Service at it.
+    const { findings } = await cluster.check({ timeoutMs: 1 });
+    expect(findings.filter(({ code }) => code === "ClosedTargetPort")).toMatchObject([
+      { severity: "warning", object: { name: "to-80" }, hasFix: false },
+    ]);
+  });
+
   it("have what a ready one wrote during a failed test", async () => {
     const { cluster } = await start(
       node(
@@ -103,9 +126,9 @@ describe.skipIf(!hasNamespaces()).each([
   it("is in a failed test's report if the program is ready, but one attempt is no warning", async () => {
     const cluster = await startClient("connect(() => http.createServer((_, r) => r.end()).listen(8080))", PROBED);
     await cluster.wait("pod/app", "ready");
-    expect(await cluster.diagnose({ failure: "failed" })).toContain(
-      `Refused database drivers:\n  pod default/app: ${CAUSE}`,
-    );
+    const report = await cluster.diagnose({ failure: "failed" });
+    expect(report).toMatch(/^Refused in pods and proxies:\n {2}pod\/app: once/);
+    expect(report.split(CAUSE)).toHaveLength(2);
     expect((await cluster.check({ timeoutMs: 1 })).text).not.toContain(CAUSE);
   });
 });
