@@ -6,7 +6,7 @@ import { translatorFor } from "../../client/explanations/usage.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { listProblems, listUsage } from "../../diagnosis/check/problems.js";
 import type { CheckContext } from "../../diagnosis/context.js";
-import { describeFault } from "../../diagnosis/records/faults.js";
+import { describeFault, isLasting } from "../../diagnosis/records/faults.js";
 import { loadTranslator } from "../../diagnosis/why/index.js";
 import { affectsCommand } from "../../kubelet/pod/skips.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
@@ -71,7 +71,7 @@ export const problemRoutes = ({
     isOpenToPage: true,
     async handle(query) {
       const translate = await loadTranslator(query.get("language") ?? undefined);
-      const lasting = checkContext.faults.describe().filter(({ type }) => type !== "kill");
+      const lasting = checkContext.faults.describe().filter(isLasting);
       return {
         faults: lasting.map((fault) => ({
           id: fault.id,

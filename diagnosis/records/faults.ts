@@ -23,6 +23,9 @@ export interface ListedFault {
   readonly options: object;
 }
 
+/** Whether a fault stays in effect after it has been added. A fault of requests, DNS or a claim has no facts, and does. */
+export const isLasting = (fault: FaultFacts | undefined): boolean => fault?.type !== "kill";
+
 const MAX_LISTED = 5;
 
 const nameObject = ({ kind, name, namespace = "default" }: NamedObject): Phrase =>

@@ -7,7 +7,7 @@ import type { FindingCode } from "../findings/codes.js";
 import { keyOfObject, type RawFinding } from "../findings/finding.js";
 import { listClaims } from "../objects/volumes.js";
 import { type CheckSubject, findWorkload, subjectOf } from "../objects/workloads.js";
-import { describeFault, type InjectedFault, type ListedFault } from "../records/faults.js";
+import { describeFault, type InjectedFault, isLasting, type ListedFault } from "../records/faults.js";
 import { pathOf } from "./concerned.js";
 
 export interface ActiveFault {
@@ -79,7 +79,7 @@ export function findActiveFaults(context: CheckContext): ActiveFault[] {
     return {
       id,
       description: say`injected fault (${id}): ${fault ? describeFault(fault) : describeOptions(listed)}`,
-      isLasting: fault?.type !== "kill",
+      isLasting: isLasting(fault),
       affected: [...nodes, ...paths.flat().map(({ ref }) => ref)],
       noted: [...nodes, ...workloads.values()],
     };
@@ -105,7 +105,7 @@ export const noteFaults = (faults: readonly ActiveFault[], namespace: string | u
  * Adds the faults that act on a workload to the findings about its symptoms, so that readers do not blame the workload.
  */
 export function nameFaults(faults: readonly ActiveFault[], findings: readonly RawFinding[]): RawFinding[] {
-  const lasting = faults.filter(({ isLasting }) => isLasting);
+  const lasting = faults.filter((fault) => fault.isLasting);
   const byObject = Map.groupBy(
     lasting.flatMap(({ affected, description }) =>
       [...new Set(affected.map(keyOfObject))].map((key) => ({ key, description })),
