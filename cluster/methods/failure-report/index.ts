@@ -72,7 +72,7 @@ const SECTIONS: readonly DiagnosisSection[] = [
   },
   { title: "Not ready in this test's cluster", max: 3, find: ({ unready }) => unready },
   {
-    title: "Findings of mockube check",
+    title: "Other problems",
     max: 5,
     find: ({ findings, said }) => describeFindings(findings, "problems", said),
   },

@@ -33,7 +33,7 @@ describe("the findings in a failed test's report", () => {
     const cluster = await startWith([statefulSet({ image: "postgres:15" })]);
     const report = await reportOf(cluster);
     expect(report.split("[DataNotOnClaim]")).toHaveLength(2);
-    expect(report).not.toContain("Findings of mockube check");
+    expect(report).not.toContain("Other problems");
   });
 
   it("do not repeat the cause of a failed fetch", async () => {
@@ -53,7 +53,7 @@ describe("the findings in a failed test's report", () => {
     const ports = [8081, 8082, 8083, 8084, 8085, 8086, 8087];
     const cluster = await startWith([WEB, ...ports.map((port) => service(`to-${port}`, "shop", port))]);
     const report = await reportOf(cluster, "no answer from to-8087");
-    expect(report).toMatch(/^Findings of mockube check:\n {2}warning: service\/to-8087: /);
+    expect(report).toMatch(/^Other problems:\n {2}warning: service\/to-8087: /);
     expect(report).toContain("\n  and 2 more\n");
   });
 
