@@ -1,6 +1,5 @@
 /** A cluster's image mappings, from its options and from `mockube run --image`, and the containers that they serve. */
 
-
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
@@ -12,7 +11,7 @@ import { needsItsPorts, type RunContainerState, referencedPorts, type StartedPro
 import { holdContainer } from "./held-container.js";
 import type { Launchers } from "./launchers.js";
 import { LauncherLink } from "./link.js";
-import type { LocalProcess, LocalProcess } from "./local-process.js";
+import type { LocalProcess } from "./local-process.js";
 import { findMapping, type ImageMapping } from "./mapping.js";
 import type { ToProcess } from "./messages.js";
 import { type ClusterPorts, serviceTargetPorts, watchClusterPorts } from "./ports.js";
