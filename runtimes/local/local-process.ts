@@ -55,7 +55,7 @@ export const stopSignalOf = ({ image }: RunContainerState): Signal => image?.sto
 const mountedFiles = ({ mounts }: ContainerConfig) =>
   mounts.map(({ source }) => (source.kind === "files" ? source.files() : undefined));
 
-interface ClientConnection {
+interface JoinedClient {
   /** The client's address, unless it is inside the pod or has a forwarded port. */
   readonly from: string | undefined;
   /** Closes the process's side, and the client's side only when the client next uses it. */
@@ -79,7 +79,7 @@ export class LocalProcess implements LinkedProcess {
   /** The ports that have accepted a connection, which may be before the launcher reports them. */
   private readonly reachedPorts = new Set<number>();
   private readonly sampleWaiters: ((sample: ProcessSample | undefined) => void)[] = [];
-  private readonly clients = new Set<ClientConnection>();
+  private readonly clients = new Set<JoinedClient>();
   private openConnections = 0;
   private hasOutsideSignal = false;
   private isReleased = false;
@@ -159,7 +159,7 @@ export class LocalProcess implements LinkedProcess {
     const separate = pipeSeparably(connection, tunnel);
     const onTraffic = (): void => this.options.link.interceptor?.onTraffic(from);
     const close = (): void => void connection.destroy();
-    const client: ClientConnection = {
+    const client: JoinedClient = {
       from,
       closeQuietly() {
         separate();

@@ -1,7 +1,7 @@
 /** A client for the few commands that mockube sends to a Redis or Valkey. Source: the page of RESP on redis.io. */
 import type { Socket } from "node:net";
 
-export interface RedisReply {
+export interface ServerReply {
   readonly isError: boolean;
   /** The strings of an array, or else the only one. */
   readonly items: readonly string[];
@@ -9,7 +9,7 @@ export interface RedisReply {
   readonly text: string;
 }
 
-export type RedisCall = (...words: string[]) => Promise<RedisReply>;
+export type CallServer = (...words: string[]) => Promise<ServerReply>;
 
 /** Adds the reply's strings to `items`, and returns its end. Returns undefined if it is incomplete. */
 function parseReply(bytes: Buffer, start: number, items: string[]): number | undefined {
@@ -32,10 +32,10 @@ function parseReply(bytes: Buffer, start: number, items: string[]): number | und
 }
 
 /** Such a server has taken no writes. */
-export const isLoading = ({ isError, text }: RedisReply): boolean => isError && text.startsWith("LOADING");
+export const isLoading = ({ isError, text }: ServerReply): boolean => isError && text.startsWith("LOADING");
 
 /** Calls must not overlap. They reject if the connection ends. */
-export function createRedisClient(socket: Socket): RedisCall {
+export function createRedisClient(socket: Socket): CallServer {
   const chunks: AsyncIterator<Buffer> = socket[Symbol.asyncIterator]();
   return async (...words) => {
     const strings = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);

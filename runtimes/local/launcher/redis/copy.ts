@@ -19,7 +19,7 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { removeTreeSync } from "../../../../host/files/remove-tree.js";
 import type { RunContainer, SaveFailure } from "../../messages.js";
-import { createRedisClient, isLoading, type RedisCall } from "./client.js";
+import { createRedisClient, isLoading, type CallServer } from "./client.js";
 import { findVolume, type RedisSettings, saveSnapshot } from "./save.js";
 import {
   followsPrimary,
@@ -63,7 +63,7 @@ interface ResumeContext {
 /** Clients are refused while it is `restoring`. While it is `catchingUp`, only its ports are not reported yet. */
 type ResumeStage = "restoring" | "catchingUp" | "serving" | "closed";
 
-async function readSetup(call: RedisCall): Promise<RedisSetup> {
+async function readSetup(call: CallServer): Promise<RedisSetup> {
   const config = await call("CONFIG", "GET", "*");
   const users = await call("ACL", "LIST");
   return { config: config.isError ? {} : parseConfig(config.items), users: users.isError ? [] : users.items };
@@ -104,7 +104,7 @@ export class RedisCopy {
   }
 
   /** Fills the folder. Call it after `saveRedis`, with the same connection. */
-  async capture(call: RedisCall, { dumpFile = "", takesSnapshots }: RedisSettings): Promise<SaveFailure | undefined> {
+  async capture(call: CallServer, { dumpFile = "", takesSnapshots }: RedisSettings): Promise<SaveFailure | undefined> {
     const { carryFolder, container, onHost } = this.options;
     const reply = await call("INFO");
     if (isLoading(reply)) return undefined;
@@ -133,7 +133,7 @@ export class RedisCopy {
   }
 
   /** Leaves the server's folder as it was, so that a restart still loses the keys. */
-  private async captureKeys(call: RedisCall, dump: string): Promise<SaveFailure | undefined> {
+  private async captureKeys(call: CallServer, dump: string): Promise<SaveFailure | undefined> {
     removeTreeSync(dump + SET_ASIDE);
     if (existsSync(dump)) linkSync(dump, dump + SET_ASIDE);
     try {
@@ -180,7 +180,7 @@ export class RedisCopy {
   }
 
   /** Returns false if the server does not listen. */
-  private async withClient(use: (call: RedisCall, settings: RedisSettings) => Promise<void>): Promise<boolean> {
+  private async withClient(use: (call: CallServer, settings: RedisSettings) => Promise<void>): Promise<boolean> {
     const settings = await this.options.findSettings();
     const socket = settings && (await this.options.connect(settings.port));
     if (!socket) return false;
@@ -194,8 +194,8 @@ export class RedisCopy {
     }
   }
 
-  private async whenLoaded(use: (call: RedisCall, settings: RedisSettings) => Promise<void>): Promise<void> {
-    const useLoaded = async (call: RedisCall, settings: RedisSettings): Promise<void> => {
+  private async whenLoaded(use: (call: CallServer, settings: RedisSettings) => Promise<void>): Promise<void> {
+    const useLoaded = async (call: CallServer, settings: RedisSettings): Promise<void> => {
       while (parseInfo((await call("INFO", "persistence")).text).loading === "1") await sleep(POLL_MS);
       await use(call, settings);
     };
@@ -204,7 +204,7 @@ export class RedisCopy {
 
   /** By default, a primary waits five seconds for more replicas before it sends its keys. Never rejects. */
   hurryReplicas(): Promise<void> {
-    const hurry = async (call: RedisCall): Promise<void> => {
+    const hurry = async (call: CallServer): Promise<void> => {
       const isAwaited = async (): Promise<boolean> =>
         (await call("INFO", "replication")).text.includes("state=wait_bgsave");
       if (!(await isAwaited())) return;
@@ -223,11 +223,11 @@ export class RedisCopy {
   }
 }
 
-const isClusterHealthy = async (call: RedisCall): Promise<boolean> =>
+const isClusterHealthy = async (call: CallServer): Promise<boolean> =>
   parseInfo((await call("CLUSTER", "INFO")).text).cluster_state === "ok";
 
 /** Waits until a replica is in step, and a cluster takes commands. Returns what is still wrong otherwise. */
-async function catchUp(call: RedisCall, state: RedisState, context: ResumeContext): Promise<string | undefined> {
+async function catchUp(call: CallServer, state: RedisState, context: ResumeContext): Promise<string | undefined> {
   let deadline = performance.now() + LINK_TIMEOUT_MS;
   const pause = (): Promise<boolean> => sleep(POLL_MS * 3, performance.now() < deadline);
   while (state.followsPrimary) {

@@ -6,7 +6,7 @@ import { isWithin } from "../../../../api/machinery/paths.js";
 import { readHead } from "../../../../host/files/read-head.js";
 import type { RunContainer, SaveFailure } from "../../messages.js";
 import type { LocalDescription } from "../description.js";
-import { isLoading, type RedisCall, type RedisReply } from "./client.js";
+import { isLoading, type CallServer, type ServerReply } from "./client.js";
 
 const DEFAULT_PORT = 6379;
 const MAX_SETTINGS_BYTES = 8192;
@@ -58,7 +58,7 @@ function describeFreeSpace(volume: string | undefined): string {
   return `, and its disk has ${Math.floor((bavail * bsize) / 2 ** 20)} MiB free`;
 }
 
-export async function saveSnapshot(call: RedisCall, volume: string | undefined): Promise<SaveFailure | undefined> {
+export async function saveSnapshot(call: CallServer, volume: string | undefined): Promise<SaveFailure | undefined> {
   let reply = await call("SAVE");
   // That save lacks the latest writes.
   while (reply.isError && reply.text.includes("Background save already in progress")) {
@@ -73,13 +73,13 @@ export async function saveSnapshot(call: RedisCall, volume: string | undefined):
 }
 
 /** A server keeps an acknowledged write in memory for as long as it cannot append it. */
-async function checkAppendOnlyFile(call: RedisCall, volume: string): Promise<SaveFailure | undefined> {
+async function checkAppendOnlyFile(call: CallServer, volume: string): Promise<SaveFailure | undefined> {
   const { text } = await call("INFO", "persistence");
   if (!text.includes("aof_last_write_status:err")) return undefined;
   return { reason: `the server cannot write its append-only file${describeFreeSpace(volume)}` };
 }
 
-async function askForFolder(call: RedisCall, password: string | undefined): Promise<RedisReply> {
+async function askForFolder(call: CallServer, password: string | undefined): Promise<ServerReply> {
   // A wrong password shows in the next reply.
   if (password) await call("AUTH", password);
   return call("CONFIG", "GET", "dir");
@@ -87,11 +87,11 @@ async function askForFolder(call: RedisCall, password: string | undefined): Prom
 
 /** Leaves a server alone that does not save to a volume. Rejects if the connection ends before a save is confirmed. */
 export async function saveRedis(
-  call: RedisCall,
+  call: CallServer,
   { password, takesSnapshots }: RedisSettings,
   container: RunContainer,
 ): Promise<SaveFailure | undefined> {
-  let dir: RedisReply;
+  let dir: ServerReply;
   try {
     dir = await askForFolder(call, password);
   } catch (error) {

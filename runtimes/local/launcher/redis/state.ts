@@ -3,11 +3,11 @@
  * Sources: the pages of INFO, CONFIG SET and ACL SETUSER on redis.io.
  */
 
-type Fields = Readonly<Record<string, string | undefined>>;
+type RedisFields = Readonly<Record<string, string | undefined>>;
 
 export interface RedisSetup {
   /** Empty if the server has no `CONFIG` command. */
-  readonly config: Fields;
+  readonly config: RedisFields;
   /** The lines of `ACL LIST`. */
   readonly users: readonly string[];
 }
@@ -23,15 +23,15 @@ export interface RedisState extends RedisSetup {
 /** A replica whose link has been down for longer is not expected to get it back. */
 const LINK_DOWN_SECONDS = 10;
 
-export const parseInfo = (text: string): Fields =>
+export const parseInfo = (text: string): RedisFields =>
   Object.fromEntries(text.matchAll(/^([^#:\r\n]+):(.*)$/gm).map(([, name, value]) => [name, value]));
 
-export const parseConfig = (items: readonly string[]): Fields =>
+export const parseConfig = (items: readonly string[]): RedisFields =>
   Object.fromEntries(items.flatMap((name, index) => (index % 2 === 0 ? [[name, items[index + 1]]] : [])));
 
-export const isSentinel = (info: Fields): boolean => (info.redis_mode ?? info.server_mode) === "sentinel";
+export const isSentinel = (info: RedisFields): boolean => (info.redis_mode ?? info.server_mode) === "sentinel";
 
-export function followsPrimary(info: Fields): boolean {
+export function followsPrimary(info: RedisFields): boolean {
   if (info.role !== "slave") return false;
   if (info.master_link_status === "up" || info.master_sync_in_progress === "1") return true;
   const downSeconds = Number(info.master_link_down_since_seconds);
@@ -43,7 +43,7 @@ export function followsPrimary(info: Fields): boolean {
  * Lists the directives for what must be right from the start. A former replica would otherwise drop its keys for those of
  * its former primary.
  */
-export function listStartDirectives(info: Fields, { hasOwnKeys }: { readonly hasOwnKeys: boolean }): string[] {
+export function listStartDirectives(info: RedisFields, { hasOwnKeys }: { readonly hasOwnKeys: boolean }): string[] {
   const appendOnly = `appendonly ${hasOwnKeys && info.aof_enabled === "1" ? "yes" : "no"}`;
   // A cluster's roles are in its own file.
   if (info.cluster_enabled === "1") return [appendOnly];
