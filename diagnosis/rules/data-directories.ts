@@ -7,13 +7,14 @@ import { isWithin } from "../../api/machinery/paths.js";
 import { advise, type Fix, say } from "../../client/explanations/phrase.js";
 import type { ConfigLookup } from "../../kubelet/pod/start-inputs.js";
 import { findDatabaseImage } from "../containers/database-images.js";
+import { withOfficialImages } from "../containers/mapped-servers.js";
 import { findDataDirectory, findInnermostMount, runsServer, toAbsolute } from "../containers/server-directory.js";
 import { currentConfig } from "../containers/settings.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import type { RawFinding } from "../findings/finding.js";
 import { inSteps } from "../findings/fix-steps.js";
 import { changePodSpec, setRecreateStrategy } from "../fixes/spec-change.js";
-import { type CheckSubject, podSpecField, podSpecOf, topOf } from "../objects/workloads.js";
+import { type CheckSubject, podSpecField, podSpecOf, podsOf, topOf } from "../objects/workloads.js";
 
 /** Chooses the claim's volume that is probably meant for the container's data. */
 function findIntendedClaim(
@@ -93,7 +94,7 @@ function findMisplacedDirectories(context: CheckContext, subject: CheckSubject):
   ];
   if (claimVolumeNames.length === 0) return [];
 
-  return spec.containers.flatMap((container) => {
+  return withOfficialImages(context, spec, podsOf(informers, subject)).containers.flatMap((container) => {
     const problem = findMisplacedData(spec, container, claimVolumeNames, currentConfig(informers, ref.namespace));
     const field = podSpecField(ref, `containers[${container.name}].volumeMounts`);
     const fix = problem?.fix && changePodSpec(context, subject, withoutOverlap(subject, problem.fix));

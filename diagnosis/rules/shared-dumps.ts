@@ -3,11 +3,11 @@ import { posix } from "node:path";
 import type { Pod } from "../../client/api.js";
 import { say } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
-import type { Informers } from "../../client/index.js";
 import { findDatabaseImage } from "../containers/database-images.js";
+import { withOfficialImages } from "../containers/mapped-servers.js";
 import { findServerDirectory, toAbsolute } from "../containers/server-directory.js";
 import { currentConfig, settingsOf, withoutComments } from "../containers/settings.js";
-import type { CheckRule } from "../context.js";
+import type { CheckContext, CheckRule } from "../context.js";
 import { causeIdOf } from "../findings/cause-id.js";
 import { formatList, namesOf } from "../findings/finding.js";
 import { claimNamesOf, findNamedVolume, podsUsingClaim } from "../objects/volumes.js";
@@ -17,8 +17,10 @@ import { podsOf } from "../objects/workloads.js";
 const HARMLESS_SETTING = /\b(dbfilename|replicaof|slaveof)\b|\bsave\s+(""|''|--|$)/m;
 
 /** Returns where a pod's Redis saves. Servers with the same `place` write the same file. */
-function findDump(informers: Informers, pod: Pod): { claim: string; place: string } | undefined {
-  const { spec, metadata, status } = pod;
+function findDump(context: CheckContext, pod: Pod): { claim: string; place: string } | undefined {
+  const { informers } = context;
+  const { metadata, status } = pod;
+  const spec = withOfficialImages(context, pod.spec, [pod]);
   const { namespace = "" } = metadata;
   const container = spec.containers.find(({ image = "" }) => findDatabaseImage(image)?.isUnlocked);
   if (!container || !isPodActive(pod) || status?.phase !== "Running") return undefined;
@@ -35,12 +37,13 @@ function findDump(informers: Informers, pod: Pod): { claim: string; place: strin
   return { claim, place: [namespace, claim, node, folder].join(":") };
 }
 
-export const checkSharedDumps: CheckRule = ({ informers }, subject) => {
+export const checkSharedDumps: CheckRule = (context, subject) => {
+  const { informers } = context;
   for (const pod of podsOf(informers, subject)) {
-    const dump = findDump(informers, pod);
+    const dump = findDump(context, pod);
     if (!dump) continue;
     const users = podsUsingClaim(informers, pod.metadata.namespace, dump.claim);
-    const names = namesOf(users.filter((other) => findDump(informers, other)?.place === dump.place));
+    const names = namesOf(users.filter((other) => findDump(context, other)?.place === dump.place));
     if (names.length < 2) continue;
     return [
       {

@@ -2,11 +2,12 @@
 import type { PersistentVolumeClaim } from "../../client/api.js";
 import { say } from "../../client/explanations/phrase.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
+import { withOfficialImages } from "../containers/mapped-servers.js";
 import { findInnermostMount, findServerDirectory } from "../containers/server-directory.js";
 import { currentConfig } from "../containers/settings.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { findSetsByClaimPrefix, listClaimsByIndex } from "../objects/volumes.js";
-import { podSpecField, podSpecOf, templateOf } from "../objects/workloads.js";
+import { podSpecField, podSpecOf, podsOf, templateOf } from "../objects/workloads.js";
 import { select } from "../references/selectors.js";
 import { findLastMount } from "../storage/users.js";
 
@@ -29,7 +30,7 @@ function isUnused(context: CheckContext, { metadata, spec }: PersistentVolumeCla
 export const checkUnusedClaims: CheckRule = (context, subject) => {
   const { informers } = context;
   const { ref } = subject;
-  const spec = podSpecOf(subject);
+  const spec = withOfficialImages(context, podSpecOf(subject), podsOf(informers, subject));
   const find = currentConfig(informers, ref.namespace);
   const [unsaved] = spec.containers.flatMap((container) => {
     const directory = findServerDirectory(spec, container, find)?.directory;

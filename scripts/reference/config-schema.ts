@@ -5,8 +5,6 @@ import type { ImageMapping, NodePool } from "../../cluster/index.js";
 import { FLAG_DEFAULTS, FLAGS } from "../../cluster/options/flags/definitions.js";
 import type { FlagKey, FlagValues } from "../../cluster/options/flags/types.js";
 import { flagKeys } from "../../cluster/options/flags/values.js";
-import { serverNameOf } from "../../containers/databases/derived-images.js";
-import { DATABASES } from "../../containers/databases/index.js";
 import { CWD_ACCESS_MODES } from "../../runtimes/local/mapping.js";
 
 const string = { type: "string" };
@@ -37,7 +35,7 @@ const NODE_POOL: Readonly<Record<keyof NodePool, object>> = {
 const IMAGE_MAPPING: Readonly<Record<keyof ImageMapping, object>> = {
   image: string,
   command: { type: "array", items: string, minItems: 1 },
-  server: { type: "string", examples: DATABASES.map(serverNameOf) },
+  server: string,
   env: { type: "object", additionalProperties: string },
   network: { enum: ["host", "pod"] },
   cwd: string,

@@ -151,7 +151,7 @@ mockube::enter_valkey_image() {
   mockube::exec_as_server "${mockube_command[@]}"
 }
 
-if [ "${0##*/}" = docker-entrypoint.sh ]; then
+if [ "${BASH_SOURCE[0]##*/}" = docker-entrypoint.sh ]; then
   mockube_command=("$@")
   [[ $1 != -* && $1 != *.conf ]] || mockube_command=("${mockube_server_names%% *}" "$@")
   # A script that has chosen another mask than the runtime's keeps it.

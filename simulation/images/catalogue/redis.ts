@@ -1,8 +1,8 @@
+import { posix } from "node:path";
 import { REDIS } from "../../../containers/databases/redis.js";
 import { folder, link, nested } from "../../files/layer.js";
 import type { Program } from "../../kernel/program.js";
 import { assignDataOwner } from "../../servers/database/data-owner.js";
-import { createEntrypoint } from "../../servers/database/entrypoint.js";
 import { folders as bitnamiFolders, run as bitnamiRunScript } from "../../servers/redis/bitnami.js";
 import { redisCli } from "../../servers/redis/cli.js";
 import { frontend, hostOf } from "../../servers/redis/guestbook.js";
@@ -17,17 +17,25 @@ import { createStubLayer, REDIS_TOOLS } from "./present.js";
 export const RELEASES =
   "8.12.2 8.10.5 8.8.6 8.6.10 8.4.10 8.2.13 8.0.5 7.4.12 7.2.17 7.0.15 6.2.24 6.0.20 5.0.14 4.0.14 3.2.12".split(" ");
 
-const entrypoint = createEntrypoint(
-  "redis-server",
-  ({ files }) => assignDataOwner(files, "/data", "redis"),
-  (word) => word.startsWith("-") || word.endsWith(".conf"),
-);
+/** Source: running the images' entry points. Those of Redis 8 read variables, and know the server by any path. */
+function entrypointOf(version: string): Program {
+  const isFromRedis8 = Number.parseInt(version, 10) >= 8;
+  return (process) => {
+    const { args, env, files } = process;
+    const [, first = ""] = args;
+    const command = first.startsWith("-") || first.endsWith(".conf") ? args.with(0, "redis-server") : args.slice(1);
+    const isServer = (isFromRedis8 ? posix.basename(command[0] ?? "") : command[0]) === "redis-server";
+    if (isServer && !(isFromRedis8 && env.get("SKIP_DROP_PRIVS"))) assignDataOwner(files, "/data", "redis");
+    if (files.umask === 0o022 && Number.parseFloat(version) >= 6.2) files.umask = 0o077;
+    return process.become(command);
+  };
+}
 
 function redisImage(tag: string, hasDigest = false): Image {
   const version = resolveVersion(tag, RELEASES);
   const isVersionKnown = /^\d/.test(tag) || (!hasDigest && /^(?:latest|alpine)$/.test(tag));
   const programs = {
-    "docker-entrypoint.sh": entrypoint,
+    "docker-entrypoint.sh": entrypointOf(version),
     "redis-cli": redisCli(version),
     "redis-server": redisServer(version, isVersionKnown, hasDigest),
   };

@@ -259,14 +259,25 @@ export class RedisConfig {
     this.set(name, addsToEarlierValue ? `${this.get(name)} ${text}`.trim() : text);
   }
 
-  /** Applies a configuration file and its includes. Throws SystemError if a file cannot be read. */
-  readFile(files: ProcessFiles, path: string, depth = 0): void {
+  /** Applies the files that a path or, from Redis 7 on, a pattern names. Throws SystemError if a file cannot be read. */
+  readFiles(files: ProcessFiles, name: string, depth = 0): void {
+    // The server enters its folder as soon as it reads `dir`.
+    const path = this.explicitNames.has("dir") ? posix.resolve(files.folder, this.get("dir"), name) : name;
+    const { dir, base } = posix.parse(path);
+    if (this.majorVersion < 7 || !/[*?[]/.test(base)) return this.readFile(files, path, depth);
+    const isSelected = compileWildcard(base);
+    const entries = files.kind(dir || ".") === "directory" ? files.names(dir || ".") : [];
+    const visible = entries.filter((entry) => base.startsWith(".") || !entry.startsWith("."));
+    for (const entry of visible.filter(isSelected).sort()) this.readFile(files, posix.join(dir, entry), depth);
+  }
+
+  private readFile(files: ProcessFiles, path: string, depth: number): void {
     this.paths.push(posix.resolve(files.folder, path));
     for (const line of Buffer.from(files.read(path)).toString().split("\n")) {
       const [name = "", ...words] = splitWords(line);
       if (name === "") continue;
       if (name.toLowerCase() === "include" && depth < MAX_INCLUDE_DEPTH)
-        this.readFile(files, words[0] ?? "", depth + 1);
+        this.readFiles(files, words[0] ?? "", depth + 1);
       else this.applySetting(name, words, line.trim());
     }
   }
@@ -274,7 +285,7 @@ export class RedisConfig {
   /** Applies command-line options such as `--maxmemory 2mb --save 60 1`. */
   readOptions(files: ProcessFiles, args: readonly string[]): void {
     for (const [name, ...words] of toConfigLines(args)) {
-      if (name === "include") for (const path of words) this.readFile(files, path);
+      if (name === "include") for (const path of words) this.readFiles(files, path);
       else this.applySetting(name, words);
     }
   }
@@ -289,7 +300,7 @@ export function readConfig(files: ProcessFiles, words: readonly string[], majorV
   const args = words.filter((word, i) => word !== "-" || (i > 0 && i < words.length - 1));
   const config = new RedisConfig(args.length < words.length, majorVersion);
   const hasConfigFile = args.length > 0 && !args[0].startsWith("--");
-  if (hasConfigFile) config.readFile(files, args[0]);
+  if (hasConfigFile) config.readFiles(files, args[0]);
   config.readOptions(files, hasConfigFile ? args.slice(1) : args);
   return config;
 }
