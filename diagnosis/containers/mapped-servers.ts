@@ -14,14 +14,20 @@ function asOfficialContainer(container: Container, { mapping, imageEnv = {} }: S
   // The mapping's other variables may be secrets.
   const name = base.database.layoutOf(toReference(image))?.dataDirEnvVar ?? "";
   const isFromImage = Object.hasOwn(imageEnv, name) && !container.env?.some((variable) => variable.name === name);
-  return { ...container, image, ...(isFromImage && { env: [{ name, value: imageEnv[name] }, ...(container.env ?? [])] }) };
+  return {
+    ...container,
+    image,
+    ...(isFromImage && { env: [{ name, value: imageEnv[name] }, ...(container.env ?? [])] }),
+  };
 }
 
 /** Gives the spec's containers the images on which they are built, as far as `pods` run them as this machine's servers. */
 export function withOfficialImages(context: CheckContext, spec: PodSpec, pods: readonly Pod[]): PodSpec {
   const containers = spec.containers.map((container) => {
     const standIn = pods
-      .filter((pod) => pod.spec.containers.some(({ name, image }) => name === container.name && image === container.image))
+      .filter((pod) =>
+        pod.spec.containers.some(({ name, image }) => name === container.name && image === container.image),
+      )
       .map(({ metadata }) => context.standInOf(metadata.uid ?? "", container.name))
       .find(Boolean);
     return standIn ? asOfficialContainer(container, standIn) : container;

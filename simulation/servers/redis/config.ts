@@ -264,7 +264,10 @@ export class RedisConfig {
     // The server enters its folder as soon as it reads `dir`.
     const path = this.explicitNames.has("dir") ? posix.resolve(files.folder, this.get("dir"), name) : name;
     const { dir, base } = posix.parse(path);
-    if (this.majorVersion < 7 || !/[*?[]/.test(base)) return this.readFile(files, path, depth);
+    if (this.majorVersion < 7 || !/[*?[]/.test(base)) {
+      this.readFile(files, path, depth);
+      return;
+    }
     const isSelected = compileWildcard(base);
     const entries = files.kind(dir || ".") === "directory" ? files.names(dir || ".") : [];
     const visible = entries.filter((entry) => base.startsWith(".") || !entry.startsWith("."));

@@ -1,6 +1,9 @@
 import { describeEntryPoint, type EntryPointCase } from "./cases.js";
 
-const setting = (name: string, value: string) => ({ command: ["redis-cli", "config", "get", name], stdout: `${name}\n${value}` });
+const setting = (name: string, value: string) => ({
+  command: ["redis-cli", "config", "get", name],
+  stdout: `${name}\n${value}`,
+});
 const dumpMode = (mode: string) => ({ command: "redis-cli save >/dev/null; stat -c %a /data/dump.rdb", stdout: mode });
 const startScript = (text: string) => ({ command: ["sh", "-c", text] });
 

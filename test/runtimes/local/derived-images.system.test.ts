@@ -20,7 +20,11 @@ describe.skipIf(!hasNamespaces())("a mapping's env", () => {
   const env = { PORT: "8080", TEA: "sencha", TOKEN: "hunter2" };
 
   it.for(["pod", "host"] as const)("reaches the process and its commands on the %s's network", async (network) => {
-    const command = [process.execPath, "-e", "console.log(process.env.TEA, process.env.TOKEN); setInterval(() => {}, 1e6)"];
+    const command = [
+      process.execPath,
+      "-e",
+      "console.log(process.env.TEA, process.env.TOKEN); setInterval(() => {}, 1e6)",
+    ];
     const { cluster } = await start({ command, env, network });
     const readinessProbe = { exec: { command: ["sh", "-c", '[ "$TOKEN" = hunter2 ]'] }, periodSeconds: 1 };
     await startPod(cluster, "app", { ...envOf({ TEA: "assam" }), readinessProbe });
@@ -78,13 +82,24 @@ describe.skipIf(!RELEASES.redis)("server: redis", () => {
 
   it("fails over with three sentinels", async () => {
     const { cluster } = await start({}, { run: [{ image: "redis" }] });
-    const server = (...args: string[]) => ({ image: "redis", args: ["--repl-diskless-sync-delay", "0", ...args], ...probe(6379) });
+    const server = (...args: string[]) => ({
+      image: "redis",
+      args: ["--repl-diskless-sync-delay", "0", ...args],
+      ...probe(6379),
+    });
     const primary = await startPod(cluster, "primary", server());
     const replica = await startPod(cluster, "replica", server("--replicaof", primary, "6379"));
     expect(await run(cluster, "primary", "printf 'set tea sencha\\nwait 1 0\\n' | redis-cli")).toBe("OK\n1");
     const config = `sentinel monitor shop ${primary} 6379 2\nsentinel down-after-milliseconds shop 2000\nsentinel failover-timeout shop 2000`;
     const command = ["sh", "-c", 'echo "$0" >s.conf; exec redis-sentinel s.conf', config];
-    await cluster.apply(workload("StatefulSet", "watch", { image: "redis", command, ...probe(26379) }, { replicas: 3, podManagementPolicy: "Parallel" }));
+    await cluster.apply(
+      workload(
+        "StatefulSet",
+        "watch",
+        { image: "redis", command, ...probe(26379) },
+        { replicas: 3, podManagementPolicy: "Parallel" },
+      ),
+    );
     await cluster.wait("statefulset/watch", "ready");
     for (const name of ["watch-0", "watch-1", "watch-2"])
       await expect.poll(() => run(cluster, name, "redis-cli -p 26379 info sentinel")).toContain("slaves=1,sentinels=3");
