@@ -71,7 +71,11 @@ export const POSTGRES = {
   isSql: true,
   fileVariables: /^POSTGRES_(?:DB|USER|PASSWORD|INITDB_ARGS)$/,
   overTcp: { PGHOST: "localhost" },
-  envOf: ({ tag, release }) => ({ PG_MAJOR: release.split(".")[0], PG_VERSION: release, PGDATA: defaultDataFolderOf(tag) }),
+  envOf: ({ tag, release }) => ({
+    PG_MAJOR: release.split(".")[0],
+    PG_VERSION: release,
+    PGDATA: defaultDataFolderOf(tag),
+  }),
   filesOf: () => [{ path: "/run/postgresql" }],
   messages: { no_password_error: NO_PASSWORD_ERROR, old_layout_error: oldDataLayoutError(["%s"]) },
   installation: {

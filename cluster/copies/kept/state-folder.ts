@@ -1,5 +1,5 @@
 /** Saves a cluster that is in memory as a state folder, with a config file that starts it. */
-import { flushCopyInBackground } from "../../state/flush.js";
+
 import { mkdtempSync } from "node:fs";
 import path from "node:path";
 import { assertDiskRoom } from "../../../host/files/disk-headroom.js";
@@ -14,6 +14,7 @@ import { clockFile } from "../../state/clock-file.js";
 import { saveCredentials } from "../../state/credentials.js";
 import { writeClusterDomain } from "../../state/domain-file.js";
 import { recordEnvironment } from "../../state/environment-file.js";
+import { flushCopyInBackground } from "../../state/flush.js";
 import { recordMappedImages } from "../../state/mapped-images-file.js";
 import { copyPodData, createPrivatePodData } from "../../state/pod-data.js";
 import { recordRealImages } from "../../state/real-images-file.js";

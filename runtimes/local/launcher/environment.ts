@@ -195,7 +195,10 @@ async function carryOut(
     network,
     redis,
     serverProgram: toServerProgram(server),
-    shown: description.shown && { ...description.shown, hasStartScript: hasStartScript(description.innerArgv ?? argv, env) },
+    shown: description.shown && {
+      ...description.shown,
+      hasStartScript: hasStartScript(description.innerArgv ?? argv, env),
+    },
     stopSignal: description.stopSignal,
     async prepareCommand(request) {
       const site = await findExecSite?.();

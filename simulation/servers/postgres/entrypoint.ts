@@ -8,12 +8,12 @@ import { assignDataOwner } from "../database/data-owner.js";
 import { refusesRealData } from "../database/real-data.js";
 import { describeNonEmptyFolder } from "../sql/attempts.js";
 import {
+  forEachInitScript,
   listInitScripts,
   markPendingScripts,
   readEnvSetting,
   runFirstStart,
   runInShell,
-  forEachInitScript,
 } from "../sql/entrypoint.js";
 import { EXITED_EARLY, InitShell } from "../sql/init-shell.js";
 import type { SqlInitialization } from "../sql/initialization.js";

@@ -122,7 +122,10 @@ export function initialize(process: Process, build: PostgresBuild, folder: strin
     [userKey(user), { ...user, plugin: isNew && passwordMethod === "md5" ? "md5" : undefined }],
     ...databases.map((name) => [`database:${name}`, { name, owner: user.name }]),
   ]);
-  const hostMethod = readConfiguration(process, process.args, folder).settings.get("password_encryption") === "md5" ? "md5" : passwordMethod;
+  const hostMethod =
+    readConfiguration(process, process.args, folder).settings.get("password_encryption") === "md5"
+      ? "md5"
+      : passwordMethod;
   const method = env.get("POSTGRES_HOST_AUTH_METHOD") || (password ? hostMethod : "trust");
   const seed = {
     ...marks,

@@ -153,7 +153,12 @@ export async function runInShell(
   path: string,
   command: string | undefined,
 ): Promise<number> {
-  const code = await runOrSkipScript(process, state, path, command === undefined ? undefined : shell.plan(command, path));
+  const code = await runOrSkipScript(
+    process,
+    state,
+    path,
+    command === undefined ? undefined : shell.plan(command, path),
+  );
   return code === 0 && shell.hasExited && !state.incompleteData.has(path) ? EXITED_EARLY : code;
 }
 

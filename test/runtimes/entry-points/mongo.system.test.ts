@@ -14,7 +14,8 @@ describeEntryPoint("mongo", [
       "/config": { password: "secret\n", "mongod.conf": "storage:\r\n  dbPath: /store\r\n" },
       [INIT_FOLDER]: {
         "1.sh": executable('#!/bin/bash\ntrue &\nwait\nfile_env TEA sencha; client="${mongo[*]}"'),
-        "2.sh": 'echo "$client: $TEA $MONGO_INITDB_ROOT_PASSWORD $MONGO_INITDB_DATABASE $rootAuthDatabase $dbPath $HOME"',
+        "2.sh":
+          'echo "$client: $TEA $MONGO_INITDB_ROOT_PASSWORD $MONGO_INITDB_DATABASE $rootAuthDatabase $dbPath $HOME"',
         "3.json": "ignored",
       },
     },

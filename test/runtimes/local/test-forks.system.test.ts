@@ -26,7 +26,13 @@ function serverPod(image: string, fields: object = {}, name = "db") {
     const { name: variableName } = variable as { name: string };
     return variableName.endsWith("_FILE") ? { name: variableName.replace("_FILE", ""), value: PASSWORD } : variable;
   });
-  return pod(name, { image: `${image}:${RELEASES[image]}`, ports: [{ containerPort: port }], ...probes, env, ...fields });
+  return pod(name, {
+    image: `${image}:${RELEASES[image]}`,
+    ports: [{ containerPort: port }],
+    ...probes,
+    env,
+    ...fields,
+  });
 }
 
 async function startServer(image: string, fields: object = {}) {
@@ -41,7 +47,8 @@ const sql = async (cluster: Cluster, text: string, name = "db") =>
 const countStarts = async (cluster: Cluster) => (await cluster.logs("pod/db")).split("Skipping initialization").length;
 const count = async (cluster: Cluster, name: string) => (await cluster.fetch(`http://${name}:8080`)).text();
 
-const SEED = "CREATE UNLOGGED TABLE visits (id serial); INSERT INTO visits DEFAULT VALUES; CREATE TABLE orders (id serial)";
+const SEED =
+  "CREATE UNLOGGED TABLE visits (id serial); INSERT INTO visits DEFAULT VALUES; CREATE TABLE orders (id serial)";
 const NEXT_ORDER = "INSERT INTO orders DEFAULT VALUES RETURNING id, (SELECT count(*)::int FROM visits) AS visits";
 
 describe.skipIf(!RELEASES.postgres)("a test's fork of PostgreSQL", () => {
@@ -59,7 +66,8 @@ describe.skipIf(!RELEASES.postgres)("a test's fork of PostgreSQL", () => {
     expect(await countStarts(cluster)).toBe(2);
     await using later = await cluster.fork(FOR_TEST);
     expect(await sql(later, NEXT_ORDER)).toEqual([{ id: 3, visits: 1 }]);
-    for (const each of [cluster, later]) expect(await statusOf(each, "db")).toMatchObject({ ready: true, restartCount: 0 });
+    for (const each of [cluster, later])
+      expect(await statusOf(each, "db")).toMatchObject({ ready: true, restartCount: 0 });
     expect((await cluster.events("pod/db")).filter(({ reason }) => reason === "Killing")).toEqual([]);
     expect(notices).toEqual([]);
   });
@@ -98,7 +106,9 @@ describe.skipIf(!RELEASES.postgres)("a test's fork of PostgreSQL", () => {
     expect(await sql(fork, NEXT_ORDER)).toEqual([{ id: 1, visits: 1 }]);
     await expect.poll(() => sql(fork, "SELECT id FROM orders", "replica")).toEqual([{ id: 1 }]);
     expect(await fork.logs("pod/replica")).not.toContain("could not connect to the primary");
-    expect(notices).toEqual(["db", "replica"].map((name) => expect.stringContaining(`${name} will run its start script again`)));
+    expect(notices).toEqual(
+      ["db", "replica"].map((name) => expect.stringContaining(`${name} will run its start script again`)),
+    );
   });
 
   it("leaves the server running for any other copy, names what that loses, and syncs it only if it asks to", async () => {

@@ -19,7 +19,7 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { removeTreeSync } from "../../../../host/files/remove-tree.js";
 import type { RunContainer, SaveFailure } from "../../messages.js";
-import { createRedisClient, isLoading, type CallServer } from "./client.js";
+import { type CallServer, createRedisClient, isLoading } from "./client.js";
 import { findVolume, type RedisSettings, saveSnapshot } from "./save.js";
 import {
   followsPrimary,

@@ -6,7 +6,7 @@ import { isWithin } from "../../../../api/machinery/paths.js";
 import { readHead } from "../../../../host/files/read-head.js";
 import type { RunContainer, SaveFailure } from "../../messages.js";
 import type { LocalDescription } from "../description.js";
-import { isLoading, type CallServer, type ServerReply } from "./client.js";
+import { type CallServer, isLoading, type ServerReply } from "./client.js";
 
 const DEFAULT_PORT = 6379;
 const MAX_SETTINGS_BYTES = 8192;

@@ -34,7 +34,11 @@ describe("the state of a launch", () => {
       { mustBeFrozen: false },
     ],
     ["freezes for a hibernation", [...RUNNING, { type: "hibernation", stage: "suspended" }], { mustBeFrozen: true }],
-    ["keeps a fault's freeze when it wakes", [...FROZEN, { type: "hibernation", stage: "waking" }], { mustBeFrozen: true }],
+    [
+      "keeps a fault's freeze when it wakes",
+      [...FROZEN, { type: "hibernation", stage: "waking" }],
+      { mustBeFrozen: true },
+    ],
     [
       "keeps its first failure",
       ["first", "second"].map((message) => ({ type: "failed", error: new Error(message) })),
