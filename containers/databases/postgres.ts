@@ -72,6 +72,7 @@ export const POSTGRES = {
   fileVariables: /^POSTGRES_(?:DB|USER|PASSWORD|INITDB_ARGS)$/,
   overTcp: { PGHOST: "localhost" },
   envOf: ({ tag, release }) => ({
+    LANG: "en_US.utf8",
     PG_MAJOR: release.split(".")[0],
     PG_VERSION: release,
     PGDATA: defaultDataFolderOf(tag),

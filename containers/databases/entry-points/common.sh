@@ -54,6 +54,20 @@ mockube_init_scripts=(/docker-entrypoint-initdb.d/*)
 
 mockube::run_init_scripts() { mockube::run_files "${mockube_init_scripts[@]}"; }
 
+# mockube::is_permitted FILE BIT: here the server's user owns every file. In a cluster, root owns those of a ConfigMap or
+# a Secret, so the bits for other users apply.
+mockube::is_permitted() {
+  local path
+  for path in "${mockube_root_paths[@]}"; do
+    [[ $EUID == 0 || $1/ != "${path%/}"/* ]] || (($(stat -L -c 0%a "$1") & $2)) || return 1
+  done
+}
+
+mockube::require_readable() {
+  mockube::is_permitted "$1" 4 ||
+    mockube::fail "$1: Permission denied. The file belongs to root, and its mode does not let the server's user read it"
+}
+
 # As in the images, a sourced script finds its own path in `f`.
 mockube::run_files() {
   local f
@@ -61,6 +75,7 @@ mockube::run_files() {
     if [[ $f != *.sh ]]; then
       mockube::load_file "$f"
     else
+      mockube::require_readable "$f"
       mockube::run_shell_script "$@"
     fi
   done
@@ -70,7 +85,7 @@ mockube::announce() { echo "/usr/local/bin/docker-entrypoint.sh: $*"; }
 
 # A script that is not executable is sourced, and can call `docker_process_sql`.
 mockube::run_shell_script() {
-  if [ -x "$f" ]; then
+  if [ -x "$f" ] && mockube::is_permitted "$f" 1; then
     mockube::announce running "$f"
     "$f"
   else
@@ -88,6 +103,7 @@ mockube::load_file() {
     return
   fi
   mockube::announce running "$1"
+  mockube::require_readable "$1"
   case $1 in
     *.sql) mockube::load_sql_file "$1" ;;
     *.gz) gzip -dc "$1" | docker_process_sql ;;

@@ -67,6 +67,7 @@ mockube::run_shell_script() {
 mockube::load_file() {
   if [[ $1 == *.js ]]; then
     mockube::announce running "$1"
+    mockube::require_readable "$1"
     "${mongo[@]}" "$MONGO_INITDB_DATABASE" "$1"
   else
     mockube::announce ignoring "$1"

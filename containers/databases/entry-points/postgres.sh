@@ -105,8 +105,6 @@ docker_init_database_dir() {
   local mockube_options=(${POSTGRES_INITDB_WALDIR:+"--waldir=$POSTGRES_INITDB_WALDIR"} "$@")
   # The variable is shell text, with quotes and references.
   eval "set -- $POSTGRES_INITDB_ARGS"
-  [[ ${LANG-} != C.UTF-8 || $POSTGRES_INITDB_ARGS =~ --(locale|no-locale|lc-collate) ]] ||
-    echo "mockube: LANG is C.UTF-8, so text and the names of init scripts sort by their bytes, and not as with the image's en_US.utf8" >&2
   initdb --username "$POSTGRES_USER" --pwfile /dev/stdin "$@" "${mockube_options[@]}" < <(printf '%s\n' "$POSTGRES_PASSWORD")
   # The image's template for this file has the setting.
   sed -i "s/^#listen_addresses = 'localhost'.*/listen_addresses = '*'/" "$PGDATA/postgresql.conf"

@@ -27,12 +27,13 @@ export function assignDataOwner(files: ProcessFiles, folder: string, accountName
   files.newFileOwner = { uid: account.id, gid: Number(gid) };
 }
 
-/** Whether the real server may read a file. `gosu` leaves it only its account's group, and so not the pod's `fsGroup`. */
-export function mayServerRead(files: ProcessFiles, path: string): boolean {
-  if (!files.newFileOwner) return files.may(path, "read");
+/** Whether the real server may read or execute a file. `gosu` leaves it only its account's group, and so not the pod's `fsGroup`. */
+export function mayServerAccess(files: ProcessFiles, path: string, access: "read" | "execute"): boolean {
+  if (!files.newFileOwner) return files.may(path, access);
   const { uid, gid, mode } = files.stat(path);
-  if (uid === files.newFileOwner.uid) return (mode & 0o400) !== 0;
+  const bits = mode & (access === "read" ? 0o444 : 0o111);
+  if (uid === files.newFileOwner.uid) return (bits & 0o700) !== 0;
   // In the Debian image of PostgreSQL, the account is also in the group ssl-cert, whose ID varies.
   const mayBeMember = gid === files.newFileOwner.gid || (gid > 100 && gid < 110);
-  return (mode & (mayBeMember ? 0o044 : 0o004)) !== 0;
+  return (bits & (mayBeMember ? 0o077 : 0o007)) !== 0;
 }

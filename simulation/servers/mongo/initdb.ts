@@ -79,6 +79,7 @@ async function runInitScripts(
   const runAll = async (): Promise<number> => {
     for (const path of paths) {
       await process.stdout.write(`/usr/local/bin/docker-entrypoint.sh: running ${path}\n`);
+      // biome-ignore lint/suspicious/noTemplateCurlyInString: this is the shell's syntax
       const command = path.endsWith(".js") ? '"${mongo[@]}" "$MONGO_INITDB_DATABASE" "$f"' : '. "$f"';
       const code = await runInShell(process, state, shell, path, command);
       if (code !== 0) return code;

@@ -15,7 +15,6 @@ import { listenWhile } from "../../lib/net/listener.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
 import { assignDataOwner } from "../database/data-owner.js";
 import { lacksRoomFor, reportDataFolder } from "../database/data-volume.js";
-import { createEntrypoint } from "../database/entrypoint.js";
 import { tryLockFile } from "../database/lock.js";
 import { refusesRealData } from "../database/real-data.js";
 import { refusesIncompleteData, requireFiles } from "../database/required-files.js";
@@ -322,18 +321,18 @@ function setsBindAddress(process: Process): boolean {
 }
 
 /** Source: github.com/docker-library/mongo. Throws CommandError. */
-const becomeServer = createEntrypoint(
-  "mongod",
-  (process) => {
-    for (const path of ["/data/configdb", "/data/db"]) assignDataOwner(process.files, path, "mongodb");
-    entrypointProcesses.add(process);
-  },
-  undefined,
-  (process) => [
+function becomeServer(process: Process): ReturnType<Program> {
+  const [, ...words] = process.args;
+  const command = words[0]?.startsWith("-") ? ["mongod", ...words] : words;
+  if (command[0] !== "mongod") return process.become(command);
+  for (const path of ["/data/configdb", "/data/db"]) assignDataOwner(process.files, path, "mongodb");
+  entrypointProcesses.add(process);
+  return process.become([
+    ...command,
     ...(readRootUser(process) && !process.args.includes("--auth") ? ["--auth"] : []),
     ...(setsBindAddress(process) ? [] : ["--bind_ip_all"]),
-  ],
-);
+  ]);
+}
 
 export const runEntrypoint: Program = (process) => {
   const result = resultOrError(CommandError, () => becomeServer(process));

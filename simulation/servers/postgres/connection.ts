@@ -71,7 +71,9 @@ export function resolveTarget({ env, files }: Process, options: CommandOptions):
   if (port.includes(",")) return `${notSimulatedMessage("a list of hosts")}\n`;
   if (Number.isNaN(Number(port))) return `invalid integer value "${port}" for connection option "port"\n`;
   if (sslmode && !SSL_MODES.includes(sslmode)) return `invalid sslmode value: "${sslmode}"\n`;
-  const osUserName = readUsers(files).find(({ id }) => id === files.user.uid)?.name;
+  // The simulated entry point stays root, and only owns its files as the account that the real one switches to.
+  const { uid } = files.newFileOwner ?? files.user;
+  const osUserName = readUsers(files).find(({ id }) => id === uid)?.name;
   const user = parameters.user || options.value("U") || operands[0] || env.get("PGUSER") || osUserName || "postgres";
   return {
     host: parameters.host || options.value("h") || env.get("PGHOST") || POSTGRES_SOCKET_DIR,

@@ -4,7 +4,7 @@ import { NO_PASSWORD_ERROR, oldDataLayoutError, POSTGRES_HOME } from "../../../c
 import { tryCall } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { listFiles, makeFolders, writeAndReturn } from "../../lib/io/write.js";
-import { assignDataOwner } from "../database/data-owner.js";
+import { assignDataOwner, mayServerAccess } from "../database/data-owner.js";
 import { refusesRealData } from "../database/real-data.js";
 import { describeNonEmptyFolder } from "../sql/attempts.js";
 import {
@@ -117,8 +117,7 @@ const SCRIPT_COMMANDS = new Map([
 ]);
 
 function readScriptEnv(process: Process, user: string, database: string): Map<string, string> {
-  // The real entry point runs as the account postgres, which is then psql's default user. This one stays root.
-  const env = new Map([["PGUSER", "postgres"], ...process.env, ["POSTGRES_USER", user], ["POSTGRES_DB", database]]);
+  const env = new Map([...process.env, ["POSTGRES_USER", user], ["POSTGRES_DB", database]]);
   for (const name of ["POSTGRES_PASSWORD", "POSTGRES_INITDB_ARGS"]) env.set(name, readEnvSetting(process, name) ?? "");
   for (const name of ["USER", "DB", "PASSWORD", "INITDB_ARGS"]) env.delete(`POSTGRES_${name}_FILE`);
   if (!env.get("PGPASSWORD")) env.set("PGPASSWORD", env.get("POSTGRES_PASSWORD")?.split(/\r?\n/)[0] ?? "");
@@ -150,8 +149,17 @@ function runInitScripts(
       await announce(`ignoring ${path}`);
       return 0;
     }
-    const isSourced = extension === "sh" && !process.files.may(path, "execute");
+    // A broken link has no mode, and fails when it is opened.
+    const isDenied = (access: "read" | "execute"): boolean =>
+      process.files.kind(path) !== undefined && !mayServerAccess(process.files, path, access);
+    const isSourced = extension === "sh" && isDenied("execute");
     await announce(`${isSourced ? "sourcing" : "running"} ${path}`);
+    if (isDenied("read"))
+      return writeAndReturn(
+        process.stderr,
+        `${extension === "sql" ? "psql: error: " : ""}${path}: Permission denied\n`,
+        1,
+      );
     return runInShell(process, state, shell, path, isSourced ? '. "$f"' : SCRIPT_COMMANDS.get(extension));
   };
   const port = env.get("PGPORT") ?? `${POSTGRES_PORT}`;

@@ -1,6 +1,6 @@
 /** The settings and files that stop PostgreSQL. The names and messages were recorded from versions 12 to 18. */
 import { posix } from "node:path";
-import { mayServerRead } from "../database/data-owner.js";
+import { mayServerAccess } from "../database/data-owner.js";
 import type { SqlStartup } from "../sql/startup-rules.js";
 import { readSeed } from "../sql/store.js";
 import { isKnownToBeAtLeast } from "../sql/tokens.js";
@@ -34,7 +34,7 @@ function mayDiffer({ process, folder }: SqlStartup, path: string): boolean {
 function isUnreadable(startup: SqlStartup, path: string): boolean {
   const { process, folder } = startup;
   if (!readSeed(process, folder)?.checksAccess || mayDiffer(startup, path) || !process.files.kind(path)) return false;
-  return !mayServerRead(process.files, path);
+  return !mayServerAccess(process.files, path, "read");
 }
 
 function findHbaError(startup: SqlStartup, settings: PostgresSettings): string | undefined {

@@ -13,6 +13,7 @@ describeEntryPoint("mongo", [
     files: {
       "/config": { password: "secret\n", "mongod.conf": "storage:\r\n  dbPath: /store\r\n" },
       [INIT_FOLDER]: {
+        // biome-ignore lint/suspicious/noTemplateCurlyInString: this is the shell's syntax
         "1.sh": executable('#!/bin/bash\ntrue &\nwait\nfile_env TEA sencha; client="${mongo[*]}"'),
         "2.sh":
           'echo "$client: $TEA $MONGO_INITDB_ROOT_PASSWORD $MONGO_INITDB_DATABASE $rootAuthDatabase $dbPath $HOME"',

@@ -1,7 +1,9 @@
+import { existsSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { describeEntryPoint, executable, INIT_FOLDER } from "./cases.js";
 
 const env = { POSTGRES_PASSWORD: "secret" };
+const lacksLocale = !existsSync("/usr/share/i18n/locales/en_US");
 const TABLE = "CREATE TABLE teas (id serial PRIMARY KEY, name text);";
 const insert = (name: string): string => `INSERT INTO teas (name) VALUES ('${name}');`;
 const listTeas = (options = "-U postgres"): string => `psql ${options} -Atc 'SELECT name FROM teas ORDER BY id'`;
@@ -83,7 +85,7 @@ describeEntryPoint("postgres", [
           '[ "$(id -u)" != 0 ] || exec gosu postgres bash "$0"',
           "docker-ensure-initdb.sh && docker-ensure-initdb.sh",
           'docker-enforce-initdb.sh || echo "enforced: $?"',
-          "set -u; source docker-entrypoint.sh; docker_setup_env",
+          "set -u; source /usr/local/bin/docker-entrypoint.sh; docker_setup_env",
           "docker_temp_server_start postgres; docker_process_init_files /scripts/always.*; docker_temp_server_stop",
           "_main postgres",
         ].join("\n"),
@@ -92,6 +94,20 @@ describeEntryPoint("postgres", [
     log: ["note: database already initialized", "enforced: 1"],
     checks: [{ command: listTeas(), stdout: "always" }],
     isNotSimulated: true,
+  },
+  {
+    title: "sorts init files and text in the image's locale",
+    env,
+    files: { [INIT_FOLDER]: { "a.sql": `${TABLE} ${insert("B")}`, "B.sql": insert("a") } },
+    checks: [{ command: "psql -U postgres -Atc 'SELECT name FROM teas ORDER BY name'", stdout: "a\nB" }],
+    lacksTool: lacksLocale,
+  },
+  {
+    title: "sources a script that only root may execute, and stops at a file that only root may read",
+    env,
+    files: { [INIT_FOLDER]: { "1.sh": { content: "true", mode: 0o744 }, "2.sql": { content: TABLE, mode: 0o600 } } },
+    exitCode: 1,
+    log: [`sourcing ${INIT_FOLDER}/1.sh`, "2.sql: Permission denied"],
   },
   {
     title: "gives psql no default user but the account's",

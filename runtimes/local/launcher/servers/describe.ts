@@ -1,10 +1,9 @@
 /** Describes the process of a mapping without a command: this machine's server, in the surroundings of its official image. */
 
-import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { baseNameOf, repositoryOf } from "../../../../api/machinery/image-reference.js";
 import { isWithin } from "../../../../api/machinery/paths.js";
-import { unlessThrows } from "../../../../api/machinery/unless-throws.js";
 import { withoutGuardVariables } from "../../../../client/kubeconfig/guards.js";
 import type { ImageRelease } from "../../../../containers/databases/database.js";
 import { UserError } from "../../../../host/user-error.js";
@@ -19,6 +18,7 @@ import { describePodContext, isInVolume, ONE_OWNER_ENV, ownFile, ownFileOnHost }
 import { describePrivateFiles } from "../private-files.js";
 import { type InstalledServer, matchesTag, officialTagOf } from "./find.js";
 import { imagePathOf, mountNamedPrograms, replaceImagePaths } from "./image-programs.js";
+import { chooseLocale, placeLocale } from "./locale.js";
 import { buildServerScript } from "./scripts.js";
 
 const ENTRY_POINT = "docker-entrypoint.sh";
@@ -28,10 +28,6 @@ const WITH_RUNTIME_UMASK = 'umask 022 && exec "$@"';
 const ROOT = { uid: 0, gid: 0 };
 /** A container has only one user ID on the machine, so the script stands in for the programs that need several. */
 const USER_PROGRAMS = ["gosu", "su-exec", "su", "chown", "chgrp"];
-
-/** The image has en_US.utf8, which this machine may lack. Debian keeps all generated locales in one archive. */
-const hasEnglishLocale = (): boolean =>
-  (unlessThrows(() => readdirSync("/usr/lib/locale")) ?? []).includes("en_US.utf8");
 
 /** The folders and files of the image, in addition to its VOLUMEs. The paths in `files` are below those in `paths`. */
 function listImageFiles(server: InstalledServer, release: ImageRelease) {
@@ -68,7 +64,7 @@ function chooseCommand(start: LocalStart, server: InstalledServer, ownPrograms: 
 }
 
 /** Says how this machine's server differs from the container's image. */
-function describeDifferences(image: RunImage, { product, release }: InstalledServer) {
+function describeDifferences(image: RunImage, { product, release }: InstalledServer, localeNote: string | undefined) {
   const tag = officialTagOf(image);
   const otherRelease = matchesTag(release, tag) ? undefined : `${product} ${release}`;
   const releaseNote =
@@ -76,7 +72,8 @@ function describeDifferences(image: RunImage, { product, release }: InstalledSer
   const derivedNote =
     image.derivedFrom &&
     `${product} starts as in its official image, without any files or command that the Dockerfile of ${repositoryOf(image.reference)} adds`;
-  return { otherRelease, releaseNote, logNote: [derivedNote, releaseNote].filter(Boolean).join("; ") };
+  const notice = [releaseNote, localeNote].filter(Boolean).join("; ");
+  return { otherRelease, notice, logNote: [derivedNote, notice].filter(Boolean).join("; ") };
 }
 
 export function describeServer(start: LocalStart, image: RunImage, server: InstalledServer): LocalDescription {
@@ -104,13 +101,17 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     image.isRootReadOnly ? "read" : "write",
   );
 
-  const { otherRelease, releaseNote, logNote } = describeDifferences(image, server);
+  const locale = chooseLocale(server.locale, tag, Object.values(container.env));
+  const { otherRelease, notice, logNote } = describeDifferences(image, server, locale.note);
   const script = buildServerScript(server, realpathSync(bash), {
     program,
     unshare: view.paths.reach(findProgram("unshare", TOOL_PATH) ?? "unshare"),
     node: view.paths.reach(process.execPath),
     folder: ownFile(start, "server"),
     mountPaths: volumes.map((volume) => volume.path),
+    rootPaths: image.user?.uid
+      ? []
+      : container.mounts.filter(({ kind }) => kind === "files").map((mount) => mount.path),
     variables: Object.keys(container.env),
     note: logNote,
     isTemporaryCopy: image.isResumed && start.settings.isShortLived === true,
@@ -130,9 +131,9 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     PATH: `${ownFile(start, "bin")}:${reachedEnv.PATH}`,
     HOME: ownFile(start, "home"),
     ...ONE_OWNER_ENV,
-    LANG: hasEnglishLocale() ? "en_US.utf8" : "C.UTF-8",
     TZ: "UTC",
     ...server.envOf?.(imageRelease),
+    LANG: locale.lang,
     ...(image.derivedFrom ? {} : image.dataFolders),
   });
   const account = {
@@ -147,7 +148,7 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     view,
     hidden,
     describePrivateFiles(folder, { ...image, user: account }),
-    { files: ownFiles, mounts: mountNamedPrograms(start, mountable) },
+    { files: ownFiles, mounts: [...mountNamedPrograms(start, mountable), ...placeLocale(start, server.locale)] },
     pod,
   ];
   return {
@@ -168,6 +169,6 @@ export function describeServer(start: LocalStart, image: RunImage, server: Insta
     statusFile: ownFile(start, "server/status"),
     unfinishedSetupFile: ownFileOnHost(folder, "server/unfinished-setup"),
     redisSettingsFile: server.isInMemory ? ownFileOnHost(folder, "server/save-with") : undefined,
-    notice: releaseNote && !image.isResumed ? `image ${baseNameOf(image.reference)}: ${releaseNote}` : undefined,
+    notice: notice && !image.isResumed ? `image ${baseNameOf(image.reference)}: ${notice}` : undefined,
   };
 }

@@ -9,6 +9,7 @@ import { runCommand } from "../../../common/commands.js";
 import { findProgram } from "../../../common/tools.js";
 import type { RunImage } from "../../messages.js";
 import { listServerPrograms, missingServerError } from "../../resolve-program.js";
+import { ENGLISH_LOCALE, findEnglishLocale, type LocaleSource } from "./locale.js";
 
 export interface InstalledServer extends DatabaseFacts {
   /** Its folder has the server's tools. */
@@ -16,6 +17,8 @@ export interface InstalledServer extends DatabaseFacts {
   readonly release: string;
   /** The database's part of the entry point. */
   readonly entryPoint: string;
+  /** Set for a container whose image uses the English locale. */
+  readonly locale?: LocaleSource;
 }
 
 /** Whether a release is one that the tag may stand for. A tag such as `latest` names no version. */
@@ -65,5 +68,9 @@ export const officialTagOf = ({ reference, derivedFrom }: RunImage): string => (
 /** Resolves to undefined unless the image's mapping runs a server. */
 export async function findMappedServer(image: RunImage | undefined): Promise<InstalledServer | undefined> {
   const database = DATABASES.find((each) => each.image === image?.database);
-  return image && database && findServer(database, officialTagOf(image));
+  if (!image || !database) return undefined;
+  const tag = officialTagOf(image);
+  const server = await findServer(database, tag);
+  const usesEnglish = server.envOf?.({ tag, release: server.release, program: server.program }).LANG === ENGLISH_LOCALE;
+  return usesEnglish ? { ...server, locale: await findEnglishLocale() } : server;
 }

@@ -13,6 +13,8 @@ export interface ScriptFacts {
   /** A folder for the script's own files. */
   readonly folder: string;
   readonly mountPaths: readonly string[];
+  /** The mounts whose files belong to root, and whose group the server's user is known not to have. */
+  readonly rootPaths: readonly string[];
   /** The names of the container's variables. */
   readonly variables: readonly string[];
   /** What to log before the server starts. */
@@ -51,5 +53,8 @@ export function buildServerScript(server: InstalledServer, bash: string, facts: 
   };
   const assignments = Object.entries(settings).map(([name, value]) => `mockube_${name}=${shellQuote(value)}`);
   const mountPaths = `mockube_mount_paths=(${facts.mountPaths.map(shellQuote).join(" ")})`;
-  return [`#!${bash}`, ...assignments, mountPaths, COMMON, server.entryPoint, buildDispatch(server)].join("\n");
+  const rootPaths = `mockube_root_paths=(${facts.rootPaths.map(shellQuote).join(" ")})`;
+  return [`#!${bash}`, ...assignments, mountPaths, rootPaths, COMMON, server.entryPoint, buildDispatch(server)].join(
+    "\n",
+  );
 }
