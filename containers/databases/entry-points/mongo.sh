@@ -132,6 +132,13 @@ mockube::define_script_variables() {
   export MONGO_INITDB_DATABASE=${MONGO_INITDB_DATABASE:-test}
 }
 
+# As in the image, the container ends with the server's exit code. A server that rejects its options writes no log.
+mockube::report_failed_start() {
+  ! kill -0 "$mockube_temporary_server" 2>/dev/null || return 0
+  [ ! -e "$mockube_own_folder/mongod.log" ] || tail -n 5 "$mockube_own_folder/mongod.log" >&2
+  wait "$mockube_temporary_server" || exit
+}
+
 mockube::initialize() {
   # A client through a forwarded port must not take this server for the final one.
   echo starting >"$mockube_own_folder/status"
@@ -140,7 +147,7 @@ mockube::initialize() {
 
   : >"$mockube_data_folder/$mockube_unfinished_mark"
   mockube::choose_temporary_arguments "$@"
-  trap '[ $? = 0 ] || tail -n 5 "$mockube_own_folder/mongod.log" >&2' EXIT
+  trap mockube::report_failed_start EXIT
   mockube::start_temporary_server "${mockube_temporary_arguments[@]}"
   trap - EXIT
   # A script's `wait` must not wait for the server.
