@@ -1,18 +1,42 @@
 /** Sources: the page of the mysql image on Docker Hub, and its Dockerfiles in github.com/docker-library/mysql. */
-import { posix } from "node:path";
-import { type DatabaseFacts, firstTwoNumbersOf, storedAt } from "./database.js";
+import { type DatabaseFacts, firstTwoNumbersOf, type ImageFile, type ImageRelease, storedAt } from "./database.js";
 
 export const MAIN_CONFIG = "[mysqld]\n!includedir /etc/mysql/conf.d/\n";
 
-const configFor = (program: string): string => `[client]
-socket=/run/mysqld/mysqld.sock
-[mysqld]
-basedir=${posix.dirname(posix.dirname(program))}
-datadir=/var/lib/mysql
-socket=/run/mysqld/mysqld.sock
-pid-file=/run/mysqld/mysqld.pid
-skip-name-resolve
-${MAIN_CONFIG}`;
+export const MYSQL_SOCKET = "/var/run/mysqld/mysqld.sock";
+/** The default of MySQL's RPM packages, which applies without the image's /etc/my.cnf. */
+export const PACKAGE_SOCKET = "/var/lib/mysql/mysql.sock";
+
+/** What the image's /etc/my.cnf changes from the package's defaults. */
+const IMAGE_OPTIONS = [
+  "host-cache-size=0",
+  "skip-name-resolve",
+  `socket=${MYSQL_SOCKET}`,
+  "pid-file=/var/run/mysqld/mysqld.pid",
+  "user=mysql",
+];
+/** Stands for /etc/my.cnf. The entry point removes it if the container mounts that file. */
+const IMAGE_CONFIG = "/etc/mysql/image.d/my.cnf";
+
+function filesOf({ tag }: ImageRelease): ImageFile[] {
+  const folders = ["/etc/mysql/conf.d", ...(tag.startsWith("5") ? ["/etc/mysql/mysql.conf.d"] : [])];
+  const lines = [
+    ...["[client]", `socket=${MYSQL_SOCKET}`],
+    ...["[mysqld]", "datadir=/var/lib/mysql", ...IMAGE_OPTIONS],
+    ...folders.map((folder) => `!includedir ${folder}/`),
+  ];
+  return [
+    ...["/run/mysqld", "/var/lib/mysql-files", "/etc/mysql", ...folders].map((path) => ({ path })),
+    { path: "/etc/mysql/my.cnf", text: "!includedir /etc/mysql/image.d/\n" },
+    { path: IMAGE_CONFIG, text: `${lines.join("\n")}\n` },
+  ];
+}
+
+/** Loads the script that MySQL and MariaDB share, followed by a product's own. */
+export async function loadFamilyScripts(...own: Promise<{ readonly default: string }>[]) {
+  const scripts = await Promise.all([import("./entry-points/mysql-family.sh", { with: { type: "text" } }), ...own]);
+  return { default: scripts.map((script) => script.default).join("\n") };
+}
 
 export const MYSQL = {
   product: "MySQL",
@@ -26,14 +50,17 @@ export const MYSQL = {
   seriesOf: firstTwoNumbersOf,
   realFiles: ["mysql.ibd", "ib_logfile0"],
   isSql: true,
-  fileVariables: /^(?:MYSQL|MARIADB)_(?:DATABASE|USER|PASSWORD|ROOT_PASSWORD|ROOT_HOST)$/,
+  fileVariables: /^MYSQL_(?:DATABASE|USER|PASSWORD|ROOT_PASSWORD|ROOT_HOST)$/,
   overTcp: { MYSQL_HOST: "127.0.0.1" },
-  filesOf: ({ program }) => [
-    { path: "/run/mysqld" },
-    { path: "/etc/mysql" },
-    { path: "/etc/mysql/conf.d" },
-    { path: "/etc/mysql/my.cnf", text: configFor(program) },
-  ],
+  // The image has no locale, so its client takes text for latin1. MYSQL_UNIX_PORT replaces the default of the machine's build.
+  envOf: ({ release }) => ({
+    MYSQL_MAJOR: firstTwoNumbersOf(release),
+    MYSQL_VERSION: release,
+    MYSQL_UNIX_PORT: PACKAGE_SOCKET,
+    LANG: "",
+  }),
+  filesOf,
+  messages: { image_config: IMAGE_CONFIG, image_options: IMAGE_OPTIONS.join(" "), package_socket: PACKAGE_SOCKET },
   installation: {
     packages: { conda: "mysql-server mysql-client" },
     versionArgs: ["--no-defaults", "--version"],
@@ -51,5 +78,5 @@ export const MYSQL = {
     variables: /^(?:LIB)?MYSQL/,
     urlScheme: /^mysql$/,
   },
-  loadEntryPoint: () => import("./entry-points/mysql.sh", { with: { type: "text" } }),
+  loadEntryPoint: () => loadFamilyScripts(import("./entry-points/mysql.sh", { with: { type: "text" } })),
 } satisfies DatabaseFacts;

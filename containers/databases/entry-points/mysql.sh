@@ -1,136 +1,117 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2154 # scripts.ts assigns the settings.
-# Sources of the variables and their defaults: the pages of the mysql and mariadb images on Docker Hub.
+# shellcheck disable=SC2154 # scripts.ts and mysql-family.sh assign the settings.
+# MySQL's own part of the entry point, after mysql-family.sh.
 
-mockube_client=mysql
-[ "$mockube_product" = MySQL ] || mockube_client=mariadb
+mockube_client_options+=(--comments)
 
-mockube::check_data() {
-  local name value log creator=
-  # The server knows best what its option files and arguments add up to. The folder keeps it away from the real data.
-  while read -r name value; do
-    case $name in datadir) mockube_data_folder=${value%/} ;; socket) mockube_socket=$value ;; esac
-  done < <("$mockube_server" "$@" --verbose --help --log-bin-index="$mockube_own_folder/unused" 2>/dev/null)
-  # The server reports its invalid options when it starts.
-  [ -n "$mockube_data_folder" ] || exec "$mockube_server" "$@"
-  [ ! -e "$mockube_data_folder/$mockube_seed_file" ] || mockube::refuse_simulated_data "$mockube_data_folder"
-  [ -d "$mockube_data_folder/mysql" ] || return 0
-
-  # The header of InnoDB's redo log names the release that created it.
-  for log in "$mockube_data_folder"/{'#innodb_redo/#ib_redo'*[0-9],ib_logfile0}; do
-    [ ! -f "$log" ] || creator=$(head -c 64 "$log" | grep -aoE '(MySQL|MariaDB) [0-9]+\.[0-9]+') || true
-    [ "$creator" != "$mockube_product $mockube_series" ] || return 0
-  done
-  mockube::refuse_data "$mockube_data_folder" "${creator:-an unknown release}"
+# Only MySQL's image also knows bzip2.
+mockube::load_file() {
+  local mockube_reader
+  case $1 in
+    *.sql) mockube_reader=(cat) ;;
+    *.sql.bz2) mockube_reader=(bzip2 -dc) ;;
+    *.sql.gz) mockube_reader=(gzip -dc) ;;
+    *.sql.xz) mockube_reader=(xz -dc) ;;
+    *.sql.zst) mockube_reader=(zstd -dc) ;;
+    *) mockube::announce ignoring "$1" && return ;;
+  esac
+  mockube::announce running "$1"
+  "${mockube_reader[@]}" "$1" | docker_process_sql
 }
 
-# mockube::setting VARIABLE NAME…: assigns the first of the image's variables that is set, without its prefix
-mockube::setting() {
-  local name full
-  printf -v "$1" ''
-  for name in "${@:2}"; do
-    for full in "${mockube_product^^}_$name" "MYSQL_$name"; do
-      [ -z "${!full}" ] || { printf -v "$1" %s "${!full}" && return; }
-    done
-  done
-}
-
-mockube::run_client() { "$mockube_client" --no-defaults --protocol=socket --socket="$mockube_socket" --user=root "$@"; }
-mockube::is_ready() { MYSQL_PWD='' mockube::run_client --execute 'SELECT 1'; }
-docker_process_sql() { MYSQL_PWD=$mockube_root_password mockube::run_client --comments ${mockube_database:+"--database=$mockube_database"} "$@"; }
-
-# These need the SQL mode NO_BACKSLASH_ESCAPES.
-mockube::quote_text() { printf "'%s'" "${1//\'/\'\'}"; }
-mockube::quote_name() { printf %s "\`${1//\`/\`\`}\`"; }
-
-# mockube::identified_by PASSWORD HASH
-mockube::identified_by() {
-  if [ -n "$2" ]; then echo "IDENTIFIED BY PASSWORD $(mockube::quote_text "$2")"; else echo "IDENTIFIED BY $(mockube::quote_text "$1")"; fi
-}
-
-mockube::print_accounts() {
-  local account
-  echo "SET SESSION sql_log_bin = 0, sql_mode = 'NO_BACKSLASH_ESCAPES';"
-  if [ "${mockube_root_host:=%}" != localhost ]; then
-    account="root@$(mockube::quote_text "$mockube_root_host")"
-    echo "CREATE USER IF NOT EXISTS $account; ALTER USER $account $(mockube::identified_by "$mockube_root_password" "$mockube_root_hash");"
-    echo "GRANT ALL ON *.* TO $account WITH GRANT OPTION;"
+# The image's settings are in /etc/my.cnf, which a container replaces to drop them. Here, /etc/mysql/my.cnf includes
+# them instead, so a container that replaces either file needs a correction.
+mockube::choose_defaults() {
+  mockube_defaults+=(secure-file-priv=/var/lib/mysql-files)
+  case ${1-} in --no-defaults | --defaults-file=*) return ;; esac
+  # The machine's own file is hidden behind an empty one.
+  if [ -s /etc/my.cnf ]; then
+    rm -f "$mockube_image_config" || mockube::fail "/etc/my.cnf on a read-only root file system is not supported for this machine's MySQL: mount the file in /etc/mysql/conf.d"
+    return
   fi
-  # The init scripts could not log in with a hash, so it is set after them.
-  echo "ALTER USER root@localhost $(mockube::identified_by "$mockube_root_password");"
-  [ "$mockube_product" = MySQL ] || echo "DROP USER IF EXISTS root@'127.0.0.1', root@'::1', root@$(mockube::quote_text "$HOSTNAME");"
-  [ -z "$mockube_database" ] || echo "CREATE DATABASE IF NOT EXISTS $(mockube::quote_name "$mockube_database");"
-  [ -n "$mockube_user" ] && [ -n "$mockube_password$mockube_password_hash" ] || return 0
-  echo "CREATE USER $(mockube::quote_text "$mockube_user")@'%' $(mockube::identified_by "$mockube_password" "$mockube_password_hash");"
-  # In a grant, an underscore matches any character.
-  [ -z "$mockube_database" ] || echo "GRANT ALL ON $(mockube::quote_name "${mockube_database//_/\\_}").* TO $(mockube::quote_text "$mockube_user")@'%';"
+  # shellcheck disable=SC2206 # The options have no spaces.
+  mockube_defaults+=($mockube_image_options)
+  compgen -G '/etc/mysql/conf.d/*.cnf' >/dev/null || return 0
+  grep -qsE "^\s*!includedir\s+(/etc/mysql/conf\.d|${mockube_image_config%/*})" /etc/mysql/my.cnf ||
+    mockube::fail "replacing /etc/mysql/my.cnf while /etc/mysql/conf.d has option files is not supported for this machine's MySQL: begin that file with \"!includedir /etc/mysql/conf.d/\""
 }
 
-mockube::read_settings() {
+mockube::check_variables() {
   local name
-  mockube::setting mockube_root_password ROOT_PASSWORD
-  mockube::setting mockube_root_host ROOT_HOST
-  mockube::setting mockube_allows_empty ALLOW_EMPTY_PASSWORD
-  mockube::setting mockube_is_random RANDOM_ROOT_PASSWORD
-  mockube::setting mockube_database DATABASE
-  mockube::setting mockube_user USER
-  mockube::setting mockube_password PASSWORD
-  mockube::setting mockube_skips_time_zones INITDB_SKIP_TZINFO
-  mockube_root_hash='' mockube_password_hash=''
-  if [ "$mockube_product" = MariaDB ]; then
-    mockube::setting mockube_allows_empty ALLOW_EMPTY_ROOT_PASSWORD ALLOW_EMPTY_PASSWORD
-    mockube_root_hash=$MARIADB_ROOT_PASSWORD_HASH mockube_password_hash=$MARIADB_PASSWORD_HASH
-    for name in "${!MARIADB_MASTER_@}" "${!MARIADB_REPLICATION_@}" "${!MARIADB_MYSQL_LOCALHOST_@}"; do
-      [ -z "${!name}" ] || mockube::fail "$name is not supported by mockube's entry point for this machine's MariaDB: use the real image"
-    done
-  fi
-  [ -n "$mockube_root_password$mockube_root_hash$mockube_allows_empty$mockube_is_random" ] ||
-    mockube::fail "Database is uninitialized and password option is not specified. Set ${mockube_product^^}_ROOT_PASSWORD or ${mockube_product^^}_RANDOM_ROOT_PASSWORD"
-  [ "$mockube_product/$mockube_user" != MySQL/root ] || mockube::fail 'MYSQL_USER="root": that variable is for a regular user. Use MYSQL_ROOT_PASSWORD for root'
+  [ -n "$MYSQL_ROOT_PASSWORD$MYSQL_ALLOW_EMPTY_PASSWORD$MYSQL_RANDOM_ROOT_PASSWORD" ] ||
+    mysql_error 'Database is uninitialized and password option is not specified. Set MYSQL_ROOT_PASSWORD or MYSQL_RANDOM_ROOT_PASSWORD'
+  [ "$MYSQL_USER" != root ] || mysql_error 'MYSQL_USER="root": that variable is for a regular user. Use MYSQL_ROOT_PASSWORD for root'
+  [[ -n $MYSQL_RANDOM_ROOT_PASSWORD || $MYSQL_ROOT_PASSWORD != *$'\n' ]] ||
+    mysql_error "MYSQL_ROOT_PASSWORD ends in a newline, with which the image's entry point cannot log in"
+  [[ -z $MYSQL_USER || -n $MYSQL_PASSWORD ]] || mysql_warn 'MYSQL_USER specified, but missing MYSQL_PASSWORD; MYSQL_USER will not be created'
+  [[ -n $MYSQL_USER || -z $MYSQL_PASSWORD ]] || mysql_warn 'MYSQL_PASSWORD specified, but missing MYSQL_USER; MYSQL_PASSWORD will be ignored'
+  for name in MYSQL_ROOT_PASSWORD MYSQL_USER MYSQL_PASSWORD; do
+    [[ ${!name} != *[\'\\]* ]] ||
+      echo "mockube: $name has a quote or a backslash. It is used as it is here, but the image reads it as SQL, and fails or stores another value" >&2
+  done
 }
 
-mockube::create_system_tables() {
-  if [ "$mockube_product" = MySQL ]; then
-    "$mockube_server" "$@" --initialize-insecure --default-time-zone=SYSTEM
-  else
-    # On success, it only advises on passwords, which are set next.
-    local output
-    output=$(mariadb-install-db --basedir="${mockube_server%/*/*}" --datadir="$mockube_data_folder" --rpm --skip-test-db \
-      --auth-root-authentication-method=normal "$@" --skip-log-bin --default-time-zone=SYSTEM) || mockube::fail "$output"
-  fi
+mockube::create_folders() {
+  local name path
+  mkdir -p "$DATADIR"
+  for name in socket pid-file general-log-file slow-query-log-file secure-file-priv; do
+    path=$(mockube::find_option "$name" <<<"$mockube_options")
+    [[ $path == /* ]] || continue
+    [ "$name" = secure-file-priv ] || path=${path%/*}/
+    mkdir -p "$path"
+  done
 }
 
-mockube::load_time_zones() {
-  local tool
-  [ -z "$mockube_skips_time_zones" ] && [ -d /usr/share/zoneinfo ] || return 0
-  tool=$(command -v mariadb-tzinfo-to-sql || true)
-  [ "$mockube_product" = MariaDB ] || tool=$(command -v mysql_tzinfo_to_sql || true)
-  [ -n "$tool" ] || { echo "mockube: this machine has no tool that loads the named time zones" >&2 && return; }
-  { echo 'SET SESSION sql_log_bin = 0;' && "$tool" /usr/share/zoneinfo 2>/dev/null; } | MYSQL_PWD='' mockube::run_client --database=mysql
+# Clients that read no option file look for the socket where the package has it.
+mockube::link_socket() {
+  [ "$SOCKET" = "$mockube_package_socket" ] || ln -sfT "$SOCKET" "$mockube_package_socket" || true
+}
+
+mockube::print_root_accounts() {
+  local account password
+  password=$(mockube::quote_text "$MYSQL_ROOT_PASSWORD")
+  echo "ALTER USER root@localhost IDENTIFIED BY $password;"
+  [ "$MYSQL_ROOT_HOST" != localhost ] || return 0
+  account=$(mockube::quote_account root "$MYSQL_ROOT_HOST")
+  echo "CREATE USER $account IDENTIFIED BY $password;"
+  echo "GRANT ALL ON *.* TO $account WITH GRANT OPTION;"
+}
+
+# Replicas get the database and its user from the binary log, but not root.
+mockube::print_setup() {
+  local account
+  mockube::print_sql_mode
+  echo 'SET SESSION sql_log_bin = 0;'
+  mockube::print_root_accounts
+  echo 'SET SESSION sql_log_bin = 1;'
+  mockube::print_database
+  [[ -n $MYSQL_USER && -n $MYSQL_PASSWORD ]] || return 0
+  account=$(mockube::quote_account "$MYSQL_USER" %)
+  echo "CREATE USER $account IDENTIFIED BY $(mockube::quote_text "$MYSQL_PASSWORD");"
+  mockube::print_database_grant "$account"
 }
 
 mockube::set_up() {
-  mkdir -p "$mockube_data_folder" "${mockube_socket%/*}"
-  if [ -d "$mockube_data_folder/mysql" ]; then
+  export MYSQL_ROOT_HOST=${MYSQL_ROOT_HOST:-%}
+  export MYSQL_{DATABASE,USER,PASSWORD,ROOT_PASSWORD}+=
+  mockube::create_folders
+  if [ -d "$DATADIR/mysql" ]; then
     mockube::report_unfinished_setup "$mockube_data_folder"
+    mockube::link_socket
     return
   fi
-  mockube::read_settings
-  command -v "$mockube_client" >/dev/null || mockube::fail "this machine has no $mockube_client to set up the database. Install $mockube_packages"
-  : >"$mockube_data_folder/$mockube_unfinished_mark"
-  mockube::create_system_tables "$@"
-  mockube::start_temporary_server "$@" --skip-networking --default-time-zone=SYSTEM --read-only=0 --loose-super-read-only=0
-  mockube::load_time_zones
-  if [ -n "$mockube_is_random" ]; then
-    mockube_root_password=$(head -c 24 /dev/urandom | base64)
-    export "${mockube_product^^}_ROOT_PASSWORD=$mockube_root_password"
-    echo "GENERATED ROOT PASSWORD: $mockube_root_password"
+  mockube::check_variables
+  mockube::begin_first_start
+  "$mockube_server" "$@" "${mockube_extra_arguments[@]}" --initialize-insecure --default-time-zone=SYSTEM
+  docker_temp_server_start mysqld "$@"
+  mockube::link_socket
+  mockube::load_time_zones mysql_tzinfo_to_sql
+  if [ -n "$MYSQL_RANDOM_ROOT_PASSWORD" ]; then
+    MYSQL_ROOT_PASSWORD=$(mockube::random_password)
+    mysql_note "GENERATED ROOT PASSWORD: $MYSQL_ROOT_PASSWORD"
   fi
-  mockube::print_accounts | MYSQL_PWD='' mockube::run_client --binary-mode
-  mockube::run_init_scripts
-  local alter='SET SESSION sql_log_bin = 0; ALTER USER'
-  [ -z "$mockube_root_hash" ] || docker_process_sql --execute "$alter root@localhost $(mockube::identified_by '' "$mockube_root_hash")"
-  [[ $mockube_product == MariaDB || -z $MYSQL_ONETIME_PASSWORD ]] || docker_process_sql --execute "$alter root@'%' PASSWORD EXPIRE"
-  mockube::stop_temporary_server TERM
-  rm -f "$mockube_data_folder/$mockube_unfinished_mark"
+  mockube::print_setup | mockube::run_without_password --binary-mode
+  docker_process_init_files "${mockube_init_scripts[@]}"
+  [ -z "$MYSQL_ONETIME_PASSWORD" ] || docker_process_sql --database=mysql --execute "ALTER USER root@'%' PASSWORD EXPIRE"
+  mockube::end_first_start
 }

@@ -3,12 +3,10 @@ import { MAIN_CONFIG, MYSQL } from "../../../containers/databases/mysql.js";
 import { COMMANDS } from "../../commands/index.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { file, folder } from "../../files/layer.js";
-import type { Program } from "../../kernel/program.js";
-import { isPortOpen } from "../../lib/net/listener.js";
 import { mysqladmin, mysqlClient } from "../../servers/mysql/client.js";
 import { mysqlEntrypoint } from "../../servers/mysql/entrypoint.js";
+import { healthcheck } from "../../servers/mysql/healthcheck.js";
 import { mysqld } from "../../servers/mysql/server.js";
-import { parsePort, readServerSettings } from "../../servers/mysql/settings.js";
 import { predatesStartupRules } from "../../servers/sql/startup-rules.js";
 import { isAtLeast, resolveVersion, UNKNOWN_TAG } from "../../servers/versions.js";
 import { debianSystem } from "../base/debian.js";
@@ -18,15 +16,6 @@ import type { Image, ImageCatalogue } from "../image.js";
 export const RELEASES = {
   MySQL: "9.7.4 8.4.13 8.0.46 5.7.44 5.6.51 5.5.62 26.10.0",
   MariaDB: "12.3.4 12.2.2 12.1.2 12.0.2 11.8.10 11.4.14 10.11.20 10.6.28 10.5.29 10.4.34 10.3.39 5.5.64 13.1.2",
-};
-
-/** The image's own health check, for probes of MariaDB. */
-const healthcheck: Program = async (process) => {
-  const port = parsePort(readServerSettings(process).get("port"));
-  // The real script asks the server whether it has TCP turned on, so any bind address will do.
-  const isOpen =
-    (await isPortOpen(process, port)) || (await isPortOpen(process, port, process.machine.network.address));
-  return isOpen ? 0 : 1;
 };
 
 /** MariaDB's names for MySQL's programs. Since version 11, the MariaDB image no longer has the MySQL names. */

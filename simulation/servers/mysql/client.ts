@@ -1,5 +1,6 @@
 /** The clients `mysql` and `mysqladmin`. */
 
+import { MYSQL_SOCKET, PACKAGE_SOCKET } from "../../../containers/databases/mysql.js";
 import { runUnobserved } from "../../files/observer.js";
 import { readUsers } from "../../files/users.js";
 import { isRelayed } from "../../kernel/network/virtual-network.js";
@@ -16,14 +17,7 @@ import { pingRealMysql, reportMissingSocket } from "../sql/real-ping.js";
 import type { SqlDialect } from "../sql/tokens.js";
 import { versionLine } from "./messages.js";
 import { ERROR_NUMBERS } from "./runtime-files.js";
-import {
-  hasCustomMainConfig,
-  isMariadbImage,
-  MYSQL_SOCKET,
-  PACKAGE_SOCKET,
-  parsePort,
-  readClientOptions,
-} from "./settings.js";
+import { hasCustomMainConfig, isMariadbImage, parsePort, readClientOptions } from "./settings.js";
 
 /** The connection options, in the notation of `parseOptionSpec`. Those after `V,version` have no effect. */
 export const CONNECTION_OPTIONS = `h,host: P,port: u,user: p,password:: --protocol: --connect-timeout,connect_timeout: S,socket: V,version C,compress

@@ -1,18 +1,23 @@
 import { posix } from "node:path";
+import { PACKAGE_SOCKET } from "../../../containers/databases/mysql.js";
 import { tryCall } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { makeFolders, writeAndReturn } from "../../lib/io/write.js";
 import { assignDataOwner } from "../database/data-owner.js";
 import { refusesRealData } from "../database/real-data.js";
 import { describeNonEmptyFolder } from "../sql/attempts.js";
-import { listInitScripts, markPendingScripts, runFirstStart, runInitScriptFiles } from "../sql/entrypoint.js";
+import { listInitScripts, markPendingScripts, runFirstStart } from "../sql/entrypoint.js";
+import { EXITED_EARLY } from "../sql/init-shell.js";
 import { passesStartupRules } from "../sql/startup-rules.js";
 import type { SqlDialect } from "../sql/tokens.js";
 import { isAtLeast } from "../versions.js";
+import { ROOT_PASSWORD_SETTINGS, readImageEnv, variablesFor } from "./image-variables.js";
+import { runInitScripts } from "./init-scripts.js";
 import { logFormatOf, type MysqlLogValues } from "./messages.js";
 import { pidFileOf, socketPathOf } from "./runtime-files.js";
-import { initialize, readImageEnv, runServer } from "./server.js";
-import { PACKAGE_SOCKET, readServerSettings } from "./settings.js";
+import { initialize, runServer } from "./server.js";
+import { listStrayOptionFiles, readServerSettings } from "./settings.js";
 import { MYSQL_STARTUP_RULES } from "./startup-rules.js";
 
 /** The PID of the temporary server that the entry point starts to initialize the database. */
@@ -48,6 +53,8 @@ class MysqlEntrypoint {
     await this.logStart();
 
     const settings = readServerSettings(process, command);
+    for (const path of listStrayOptionFiles(process, this.dialect))
+      await this.noteLeniency(`that the image may not read ${path}`);
     const dataDir = settings.get("datadir") as string;
     if (await refusesRealData(process, dataDir)) return 1;
     assignDataOwner(process.files, dataDir, "mysql");
@@ -62,6 +69,7 @@ class MysqlEntrypoint {
     const hasSystemDatabase = process.files.kind(`${dataDir}/mysql`) === "directory";
     if (!hasSystemDatabase) {
       const code = await runFirstStart(process, () => this.setUpDatabase(dataDir, settings));
+      if (code === EXITED_EARLY) return 0;
       if (code !== 0) return code;
     }
     // As on a real server, the folder has a file, so it survives a copy that drops empty folders.
@@ -99,11 +107,14 @@ class MysqlEntrypoint {
   /** Does the work of the first start, and returns an exit code. */
   private async setUpDatabase(dataDir: string, settings: ReadonlyMap<string, string>): Promise<number> {
     const { process, dialect, command } = this;
-    const passwordVariables = [...this.suggestedPasswordVariables(), "ALLOW_EMPTY_PASSWORD", "ROOT_PASSWORD_HASH"];
-    if (!passwordVariables.some(this.setting)) return this.reportMissingPassword();
+    const backup = listInitScripts(process).find((path) => /\.tar\.(?:gz|xz|zst)$/.test(path));
+    if (backup && dialect.product === "MariaDB")
+      return writeAndReturn(process.stderr, `${notSimulatedMessage(`restoring the backup ${backup}`)}\n`, 1);
+    if (![...ROOT_PASSWORD_SETTINGS, "ROOT_PASSWORD_HASH"].some(this.setting)) return this.reportMissingPassword();
     const startup = { process, dialect, args: command, folder: dataDir };
     if (!(await passesStartupRules(MYSQL_STARTUP_RULES, "setup", startup))) return 1;
 
+    await this.noteLenientSetup(settings);
     await this.log("Initializing database files");
     const logFormat = logFormatOf(dialect);
     const logValues = { version: dialect.version, ms: process.now(), pid: TEMPORARY_SERVER_PID, port: 0 };
@@ -116,9 +127,10 @@ class MysqlEntrypoint {
     const isRandom = Boolean(this.setting("RANDOM_ROOT_PASSWORD"));
     const password = isRandom ? process.random.bytes(24).toString("base64") : (this.setting("ROOT_PASSWORD") ?? "");
     if (!(await passesStartupRules(MYSQL_STARTUP_RULES, "firstLogin", startup))) {
-      // When the real entry point fails here, it has created only the root account. Remove the variables for the other
+      // When MySQL's entry point fails here, it has created only the root account. Remove the variables for the other
       // user and database, so that `initialize` does the same.
-      for (const name of process.env.keys()) if (/^MYSQL_(?:DATABASE|USER)/.test(name)) process.env.delete(name);
+      const isDropped = (name: string): boolean => /^MYSQL_(?:DATABASE|USER)/.test(name) && dialect.product === "MySQL";
+      for (const name of process.env.keys().filter(isDropped)) process.env.delete(name);
       initialize(startup, password, markPendingScripts(process));
       return 1;
     }
@@ -131,23 +143,33 @@ class MysqlEntrypoint {
     const database = this.setting("DATABASE");
     await this.logDatabaseAndUser(database);
     if (listInitScripts(process).length > 0) {
-      const code = await this.runInitScripts(password, database);
+      const code = await this.runInitScripts(password, settings);
       if (code !== 0) return code;
     }
     await this.logEndOfSetup(logValues);
     return 0;
   }
 
-  private suggestedPasswordVariables(): readonly string[] {
-    const allowEmpty = this.dialect.product === "MySQL" ? "ALLOW_EMPTY_PASSWORD" : "ALLOW_EMPTY_ROOT_PASSWORD";
-    return ["ROOT_PASSWORD", allowEmpty, "RANDOM_ROOT_PASSWORD"];
+  /** Names a reason for which the real entry point would fail or act differently, and this one does not. */
+  private noteLeniency(what: string): Promise<void> {
+    return this.process.stderr.write(`docker-entrypoint.sh: not simulated by mockube, and ignored: ${what}\n`);
+  }
+
+  private async noteLenientSetup(settings: ReadonlyMap<string, string>): Promise<void> {
+    if (this.dialect.product !== "MySQL") return;
+    // A replica whose step for cloning was skipped must still start.
+    if (/^(?:1|on|true)$/i.test(settings.get("super_read_only") ?? ""))
+      await this.noteLeniency("that super_read_only stops the setup of an empty data directory");
+    for (const name of ["ROOT_PASSWORD", "USER", "PASSWORD"]) {
+      if (/['\\]/.test(this.setting(name) ?? ""))
+        await this.noteLeniency(`that the image reads a quote or a backslash in MYSQL_${name} as SQL`);
+    }
   }
 
   private async reportMissingPassword(): Promise<number> {
-    const prefix = this.dialect.product.toUpperCase();
-    const variableList = this.suggestedPasswordVariables()
-      .map((name) => `\n    - ${prefix}_${name}`)
-      .join("");
+    const variableList = ROOT_PASSWORD_SETTINGS.map((name) => `\n    - ${variablesFor(this.dialect, name)[0]}`).join(
+      "",
+    );
     await this.log("Database is uninitialized and password option is not specified", "ERROR");
     return writeAndReturn(
       this.process.stdout,
@@ -171,21 +193,12 @@ class MysqlEntrypoint {
     await this.process.stdout.write("\n");
   }
 
-  private runInitScripts(password: string, database: string | undefined): Promise<number> {
-    const { process, dialect, command } = this;
-    const socket = socketPathOf(readServerSettings(process, command));
-    this.linkPackageSocket(socket);
-    const client = [
-      dialect.product.toLowerCase(),
-      "-uroot",
-      "-hlocalhost",
-      `--socket=${socket}`,
-      ...(database ? [database] : []),
-    ];
-    const env = new Map([...process.env, ["MYSQL_PWD", password]]);
+  private runInitScripts(rootPassword: string, settings: ReadonlyMap<string, string>): Promise<number> {
+    const { process, dialect, command, log } = this;
+    this.linkPackageSocket(socketPathOf(settings));
     const serverCommand = [...command, "--read-only=0", "--super-read-only=0"];
-    return runServer(process, dialect, serverCommand, (temporaryServer) =>
-      runInitScriptFiles(temporaryServer, client, env, this.log),
+    return runServer(process, dialect, serverCommand, (server) =>
+      runInitScripts(server, { settings, rootPassword, log }),
     );
   }
 

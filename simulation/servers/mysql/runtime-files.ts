@@ -2,13 +2,14 @@
 
 import { posix } from "node:path";
 import type { Errno } from "../../../containers/contract/index.js";
+import { MYSQL_SOCKET } from "../../../containers/databases/mysql.js";
 import type { SystemError } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
 import { isConfigurationKnown } from "../../kernel/server-report.js";
 import type { RuntimeFile, RuntimeFilePlan } from "../database/runtime-files.js";
 import { predatesStartupRules, type SqlStartup } from "../sql/startup-rules.js";
 import { isAtLeast } from "../versions.js";
-import { createReport, hasCustomMainConfig, MYSQL_SOCKET, type MysqlSettings } from "./settings.js";
+import { createReport, hasCustomMainConfig, type MysqlSettings } from "./settings.js";
 
 export const ERROR_NUMBERS: Partial<Record<Errno, number>> = {
   ENOENT: 2,

@@ -13,7 +13,7 @@ import { refusesIncompleteData, requireFiles } from "../database/required-files.
 import { keepChanges, loadOnce } from "../kept-settings.js";
 import { createUser, DEFAULT_PLUGIN, MISSING_PLUGIN, type SqlUser, SUPERUSER, userKey } from "../sql/accounts.js";
 import { GREETING } from "../sql/channel.js";
-import { readEnvSetting, reportInitScripts } from "../sql/entrypoint.js";
+import { reportInitScripts } from "../sql/entrypoint.js";
 import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
 import { type PasswordSource, watchPasswords } from "../sql/stale-passwords.js";
 import { passesStartupRules, predatesStartupRules, type SqlStartup } from "../sql/startup-rules.js";
@@ -22,13 +22,14 @@ import type { SqlDialect } from "../sql/tokens.js";
 import { isAtLeast } from "../versions.js";
 import { authenticate, UNSIMULATED_SETTINGS } from "./access.js";
 import { addGtidVariables } from "./gtids.js";
+import { readImageEnv, variablesFor } from "./image-variables.js";
 import { fullVersion, logFormatOf, versionLine } from "./messages.js";
 import { defaultPluginOf, gtidDefaultsOf, missingPluginOf } from "./option-rules.js";
 import { MysqlReplica } from "./replication.js";
 import { planRuntimeFiles } from "./runtime-files.js";
 import { createReport, MYSQL_PORT, parsePort, readBindHosts, readServerSettings } from "./settings.js";
 import { sendBinlog } from "./source.js";
-import { MYSQL_STARTUP_RULES } from "./startup-rules.js";
+import { hasEntrypointChange, MYSQL_STARTUP_RULES } from "./startup-rules.js";
 import { executeMysql } from "./statements.js";
 import { checkRelease, listUnknownEffects, upgradeSeed } from "./upgrade.js";
 import { toVariables } from "./variable-types.js";
@@ -38,13 +39,8 @@ export type LoadedMysqlConfig = { readonly settings: Map<string, string>; readon
 
 /** MySQL's system accounts, each with the first version that has it. */
 const MYSQL_ACCOUNTS = { "mysql.infoschema": "8", "mysql.session": "5.7", "mysql.sys": "5.7" };
-
-const variablesFor = ({ product }: SqlDialect, name: string): string[] =>
-  product === "MariaDB" ? [`MARIADB_${name}`, `MYSQL_${name}`] : [`MYSQL_${name}`];
-
-/** Reads an environment variable of the image, such as `MYSQL_USER`. MariaDB tries `MARIADB_USER` first. */
-export const readImageEnv = (process: Process, dialect: SqlDialect, name: string): string | undefined =>
-  readEnvSetting(process, ...variablesFor(dialect, name));
+/** The first releases whose images create accounts for healthcheck.sh. Source: github.com/MariaDB/mariadb-docker. */
+const HEALTH_ACCOUNT_RELEASES = ["10.4.30", "10.5.21", "10.6.14", "10.9.7", "10.10.5", "10.11.4", "11.0.2"];
 
 function listPasswordSources(process: Process, dialect: SqlDialect): PasswordSource[] {
   const setting = (name: string) => readImageEnv(process, dialect, name);
@@ -56,19 +52,22 @@ function listPasswordSources(process: Process, dialect: SqlDialect): PasswordSou
   ];
 }
 
-/** The built-in system accounts. No password matches their hash. */
-function lockedAccounts({ product, version }: SqlDialect): SqlUser[] {
+/** The built-in system accounts, and those of healthcheck.sh. No password matches their hash. */
+function lockedAccounts(dialect: SqlDialect): SqlUser[] {
+  const { product, version } = dialect;
   const firstVersionByAccount = product === "MariaDB" ? { "mariadb.sys": "10.4" } : MYSQL_ACCOUNTS;
-  return Object.entries(firstVersionByAccount)
+  const builtIn = Object.entries(firstVersionByAccount)
     .filter(([, firstVersion]) => isAtLeast(version, firstVersion))
-    .map(([name]) => ({ name, host: "localhost", password: "*", grants: {} }));
+    .map(([name]) => ({ name, host: "localhost" }));
+  const hasHealthAccounts = product === "MariaDB" && hasEntrypointChange(dialect, HEALTH_ACCOUNT_RELEASES);
+  const healthHosts = hasHealthAccounts ? ["127.0.0.1", "::1", "localhost"] : [];
+  const accounts = [...builtIn, ...healthHosts.map((host) => ({ name: "healthcheck", host }))];
+  return accounts.map((account) => ({ ...account, password: "*", grants: {} }));
 }
 
 /** Creates the accounts that the environment asks for. */
 function createAccounts(process: Process, dialect: SqlDialect, rootPassword: string | undefined) {
   const setting = (name: string) => readImageEnv(process, dialect, name);
-  const mariadbSetting = (name: string) =>
-    dialect.product === "MariaDB" ? readEnvSetting(process, `MARIADB_${name}`) : undefined;
   const account = (
     name: string,
     host: string,
@@ -85,19 +84,19 @@ function createAccounts(process: Process, dialect: SqlDialect, rootPassword: str
 
   const users: SqlUser[] = [];
   const [database, name, password = ""] = [setting("DATABASE"), setting("USER"), setting("PASSWORD")];
-  const hash = mariadbSetting("PASSWORD_HASH");
+  const hash = setting("PASSWORD_HASH");
   if (name && (password || hash) && name !== "root")
     users.push(
-      account(name, mariadbSetting("USER_HOST") ?? "%", password, hash, database ? { [`${database}.*`]: ["ALL"] } : {}),
+      account(name, setting("USER_HOST") ?? "%", password, hash, database ? { [`${database}.*`]: ["ALL"] } : {}),
     );
 
   // With a host, the variables are the login at that source instead.
-  const replicator = !mariadbSetting("MASTER_HOST") && mariadbSetting("REPLICATION_USER");
-  const [secret = "", secretHash] = ["REPLICATION_PASSWORD", "REPLICATION_PASSWORD_HASH"].map(mariadbSetting);
+  const replicator = !setting("MASTER_HOST") && setting("REPLICATION_USER");
+  const [secret = "", secretHash] = ["REPLICATION_PASSWORD", "REPLICATION_PASSWORD_HASH"].map(setting);
   const replicators = replicator
     ? [account(replicator, "%", secret, secretHash, { "*.*": ["REPLICATION SLAVE"] })]
     : [];
-  return { unlogged: [...roots, ...replicators], users };
+  return { unlogged: roots, users: [...users, ...replicators] };
 }
 
 /** Creates the system database. `args` is the server's command line. */

@@ -14,10 +14,6 @@ import { isAtLeast } from "../versions.js";
 export type MysqlSettings = ReadonlyMap<string, string>;
 
 export const MYSQL_PORT = 3306;
-export const MYSQL_SOCKET = "/var/run/mysqld/mysqld.sock";
-
-/** The default of MySQL's RPM packages, which applies without the image's /etc/my.cnf. */
-export const PACKAGE_SOCKET = "/var/lib/mysql/mysql.sock";
 
 /** Whether /etc/my.cnf exists, and is not the image's. */
 export function hasCustomMainConfig(process: Process): boolean {
@@ -38,6 +34,16 @@ export const isMariadbImage = ({ files }: Process): boolean =>
 
 const listOptionFiles = ({ files }: Process, folder: string): string[] =>
   listFiles(files, folder).filter((path) => path.endsWith(".cnf"));
+
+/** Lists the option files that the simulation reads, although this release of the image does not include their folder. */
+export function listStrayOptionFiles(process: Process, { product, version }: SqlDialect): string[] {
+  const included = new Set<string>();
+  for (const path of ["/etc/my.cnf", "/etc/mysql/my.cnf"]) readOptionFile(process, path, [], included);
+  const ownFolder = product === "MariaDB" ? "mariadb.conf.d" : !isAtLeast(version, "8") && "mysql.conf.d";
+  return INCLUDED_FOLDERS.filter((name) => name !== ownFolder)
+    .flatMap((name) => listOptionFiles(process, `/etc/mysql/${name}`))
+    .filter((path) => !included.has(path));
+}
 
 /** Matches `[group]`, `name` or `name = value`. An unquoted value ends at a `#` comment. */
 const OPTION_FILE_LINE = /^(?:\[(.*)\]|([\w-]+)\s*(?:=\s*("[^"]*"|'[^']*'|[^#]*))?)/;

@@ -1,6 +1,8 @@
+import { MARIADB } from "../../../containers/databases/mariadb.js";
 import { MYSQL } from "../../../containers/databases/mysql.js";
 import { NO_SPACE, needsOneSource, needsRoom, type SqlStartup, type StartupRule } from "../sql/startup-rules.js";
 import { isKnownToBeAtLeast, type SqlDialect, seriesOf } from "../sql/tokens.js";
+import { findVariableConflict, readImageEnv } from "./image-variables.js";
 import { describeUnknownOption, findOptionError } from "./option-rules.js";
 import { readRequiredOptions } from "./settings.js";
 
@@ -24,7 +26,7 @@ function checkRemovedOptions({ process, dialect, args }: SqlStartup): string | u
  * Whether the image's version is new enough to have a certain change to the entry point. `firstReleases` lists, oldest
  * first, the first release of each series that has the change.
  */
-function hasEntrypointChange(dialect: SqlDialect, firstReleases: readonly string[]): boolean {
+export function hasEntrypointChange(dialect: SqlDialect, firstReleases: readonly string[]): boolean {
   const firstOfSeries = firstReleases.find((release) => seriesOf(dialect.version) === seriesOf(release));
   return isKnownToBeAtLeast(dialect, firstOfSeries ?? firstReleases[0]);
 }
@@ -33,7 +35,30 @@ const describeInnodbFailure = (name: string): string =>
   `[ERROR] [InnoDB] Error number 28 means '${NO_SPACE}'\n[ERROR] [InnoDB] Could not set the file size of './${name}'. Probably out of disk space`;
 
 export const MYSQL_STARTUP_RULES: readonly StartupRule[] = [
-  needsOneSource(MYSQL.fileVariables, "[ERROR] [Entrypoint]: Both"),
+  { product: "MySQL", ...needsOneSource(MYSQL.fileVariables, "[ERROR] [Entrypoint]: Both") },
+  { product: "MariaDB", ...needsOneSource(MARIADB.fileVariables, "[ERROR] [Entrypoint]: Both") },
+  {
+    product: "MariaDB",
+    stages: ["setup"],
+    check(startup) {
+      const conflict = findVariableConflict(startup);
+      return conflict && `[ERROR] [Entrypoint]: ${conflict}`;
+    },
+  },
+  {
+    product: "MariaDB",
+    stages: ["firstLogin"],
+    check({ process, dialect }) {
+      const setting = (name: string) => readImageEnv(process, dialect, name);
+      const isSecondRoot =
+        setting("USER") === "root" && (setting("ROOT_HOST") ?? "%") === (setting("USER_HOST") ?? "%");
+      return (
+        isSecondRoot &&
+        Boolean(setting("PASSWORD")) &&
+        "ERROR 1396 (HY000): Operation CREATE USER failed for 'root'@'%'"
+      );
+    },
+  },
   { product: "MySQL", stages: ["setup", "server"], check: checkRemovedOptions },
   { stages: ["setup", "server"], isSettingRule: true, check: findOptionError },
   {
