@@ -101,15 +101,6 @@ async function runScript(process: Process, start: ProcessStart, onGap: (gap: Gap
   return isAbandoned ? {} : { code, isCertain: supervisor?.hasCertainError ?? true };
 }
 
-/** Returns the command line that runs an init script, or undefined for bz2, xz and zst files, which are skipped. */
-function scriptCommand(path: string, extension: string, clientArgs: readonly string[]): string[] | undefined {
-  if (extension === "sh") return ["bash", "-e", path];
-  const printCommand = { sql: "cat", "sql.gz": "gunzip -c" }[extension];
-  if (!printCommand) return undefined;
-  // In the pipeline, "$0" is the file's path and "$@" is the client's command line.
-  return ["bash", "-o", "pipefail", "-c", `${printCommand} "$0" | "$@"`, path, ...clientArgs];
-}
-
 /**
  * Runs one init script, and records in `state` what was skipped. Returns 0 if the initialization may continue, or else
  * the entry point's exit code. Without `start`, the whole script is skipped.
@@ -161,24 +152,6 @@ interface InitializingServer {
   readonly process: Process;
   readonly folder: string;
   initialization: SqlInitialization | undefined;
-}
-
-/**
- * Runs the init scripts against the listening server, and returns an exit code. `clientArgs` is the command line that
- * executes SQL from stdin.
- */
-export function runInitScriptFiles(
-  server: InitializingServer,
-  clientArgs: readonly string[],
-  env: ReadonlyMap<string, string>,
-  log: (text: string) => Promise<void>,
-): Promise<number> {
-  return forEachInitScript(server, listInitScripts(server.process), async (state, path, extension) => {
-    await log(`/usr/local/bin/docker-entrypoint.sh: ${extension ? "running" : "ignoring"} ${path}`);
-    if (!extension) return 0;
-    const args = scriptCommand(path, extension, clientArgs);
-    return runOrSkipScript(server.process, state, path, args && { args, env });
-  });
 }
 
 /** Calls `run` for each file until it returns a code other than 0, and records what was skipped in the seed. */
