@@ -3,17 +3,18 @@
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
-import { findBaseImage } from "../../containers/databases/derived-images.js";
 import { type ImageHold, LAUNCHER_PREFIX, type MappingSummary, type StandIn } from "../../containers/contract/index.js";
+import { findBaseImage } from "../../containers/databases/derived-images.js";
 import { resolveImage } from "../../kubelet/pod/identity.js";
 import { needsItsPorts, type RunContainerState, referencedPorts, type StartedProgram } from "./container.js";
 import { holdContainer } from "./held-container.js";
 import type { Launchers } from "./launchers.js";
 import { LauncherLink } from "./link.js";
+import type { LocalProcess } from "./local-process.js";
 import { findMapping, type ImageMapping } from "./mapping.js";
 import type { ToProcess } from "./messages.js";
 import { type ClusterPorts, serviceTargetPorts, watchClusterPorts } from "./ports.js";
-import { planServerVolumes } from "./server-volumes.js";
+import { planServerFolders } from "./server-volumes.js";
 import { SharedProcess } from "./shared-process.js";
 import { checkSharedClaims, sharingWorkload } from "./sharing.js";
 
@@ -120,8 +121,14 @@ export class MappedImages {
       subject: `image ${mapping.image}`,
       isPauseOptional: false,
       hasServers: mapping.isServer,
+      canHibernate: mapping.source === "option" && mapping.network === "pod",
     });
     return link;
+  }
+
+  /** Whether a mapping runs a server of this machine. */
+  get hasServers(): boolean {
+    return this.launchers.some(({ isServer }) => isServer);
   }
 
   get hasLaunchers(): boolean {
@@ -179,8 +186,8 @@ export class MappedImages {
     const standIn: StandIn = (config, image) => (process) => {
       const podFolder = this.podFolder(pod.metadata.uid ?? "");
       const base = mapped.isServer && findBaseImage(config.image, mapped.server);
-      const imageVolumes = base && planServerVolumes(base.database, config, podFolder);
-      return this.serve(mapped, { pod, container, config, process, image, base, imageVolumes, onStarted });
+      const folders = base && planServerFolders(base.database, config, podFolder);
+      return this.serve(mapped, { pod, container, config, process, image, base, ...folders, onStarted });
     };
     mapped.isUsed = true;
     // On the host's network, only declared ports are watched.
@@ -275,6 +282,12 @@ export class MappedImages {
   /** Whether a local process serves a running container of the pod with this UID. */
   serves(uid: string): boolean {
     return this.processesOf(uid).length > 0;
+  }
+
+  /** The processes that a fork or a restore starts again. */
+  listCopiedProcesses(): LocalProcess[] {
+    const copied = this.launchers.filter(({ source }) => source === "option");
+    return copied.flatMap(({ processes }) => [...processes.values()].flatMap(({ active }) => active ?? []));
   }
 
   get hasProcesses(): boolean {
