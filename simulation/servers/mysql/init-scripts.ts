@@ -1,8 +1,7 @@
 /** Runs init scripts as the entry points of MySQL and MariaDB do. Source: runs of those entry points. */
 
-import { shellQuote } from "../../../client/explanations/commands.js";
 import type { Process } from "../../kernel/program.js";
-import { forEachInitScript, runInShell } from "../sql/entrypoint.js";
+import { forEachInitScript, listInitScripts, runInShell } from "../sql/entrypoint.js";
 import { InitShell } from "../sql/init-shell.js";
 import type { SqlServer } from "../sql/server.js";
 import type { SqlDialect } from "../sql/tokens.js";
@@ -42,19 +41,19 @@ const UNSIMULATED_FUNCTIONS = [
   "mysql_get_config",
 ];
 
-function defineShell({ product }: SqlDialect, settings: MysqlSettings): string {
-  const variables = {
+const DEFINITIONS = [
+  FUNCTIONS,
+  ...UNSIMULATED_FUNCTIONS.map((name) => `${name}() { echo '${name} is not simulated by mockube' >&2; return 1; }`),
+].join("\n");
+
+function shellVariablesOf({ product }: SqlDialect, settings: MysqlSettings): Record<string, string> {
+  return {
     mockube_client: product.toLowerCase(),
     mockube_password_variable: `${product.toUpperCase()}_ROOT_PASSWORD`,
     DATADIR: `${settings.get("datadir")}/`.replace(/\/+$/, "/"),
     SOCKET: socketPathOf(settings),
     ...(product === "MariaDB" && { PORT: String(parsePort(settings.get("port"))) }),
   };
-  return [
-    ...Object.entries(variables).map(([name, value]) => `${name}=${shellQuote(value)}`),
-    FUNCTIONS,
-    ...UNSIMULATED_FUNCTIONS.map((name) => `${name}() { echo '${name} is not simulated by mockube' >&2; return 1; }`),
-  ].join("\n");
 }
 
 /** MariaDB's scripts find each setting under both of its names. */
@@ -79,10 +78,11 @@ interface ScriptContext {
 /** Returns the entry point's exit code, or EXITED_EARLY. */
 export function runInitScripts(server: SqlServer, { settings, rootPassword, log }: ScriptContext): Promise<number> {
   const { process, dialect } = server;
-  const shell = new InitShell(process, readScriptEnv(process, dialect, rootPassword), defineShell(dialect, settings));
+  const env = readScriptEnv(process, dialect, rootPassword);
+  const shell = new InitShell(process, env, DEFINITIONS, shellVariablesOf(dialect, settings));
   // The image sets that hash after the scripts. Here, root has it from the start, so they could not log in.
   const hasRootHash = Boolean(readImageEnv(process, dialect, "ROOT_PASSWORD_HASH"));
-  return forEachInitScript(server, async (state, path, extension) => {
+  return forEachInitScript(server, listInitScripts(process), async (state, path, extension) => {
     if (!extension || (extension === "sql.bz2" && dialect.product === "MariaDB")) {
       await log(`/usr/local/bin/docker-entrypoint.sh: ignoring ${path}`);
       return 0;

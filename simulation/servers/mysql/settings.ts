@@ -1,5 +1,6 @@
 /** The option files of MySQL's programs. */
 
+import { posix } from "node:path";
 import { MAIN_CONFIG } from "../../../containers/databases/mysql.js";
 import { runUnobserved } from "../../files/observer.js";
 import type { Process } from "../../kernel/program.js";
@@ -37,8 +38,9 @@ const listOptionFiles = ({ files }: Process, folder: string): string[] =>
 
 /** Lists the option files that the simulation reads, although this release of the image does not include their folder. */
 export function listStrayOptionFiles(process: Process, { product, version }: SqlDialect): string[] {
-  const included = new Set<string>();
-  for (const path of ["/etc/my.cnf", "/etc/mysql/my.cnf"]) readOptionFile(process, path, [], included);
+  const seen = new Set<string>();
+  for (const path of ["/etc/my.cnf", "/etc/mysql/my.cnf"]) readOptionFile(process, path, [], seen);
+  const included = new Set(seen.values().map(posix.normalize));
   const ownFolder = product === "MariaDB" ? "mariadb.conf.d" : !isAtLeast(version, "8") && "mysql.conf.d";
   return INCLUDED_FOLDERS.filter((name) => name !== ownFolder)
     .flatMap((name) => listOptionFiles(process, `/etc/mysql/${name}`))

@@ -105,7 +105,7 @@ async function runScript(process: Process, start: ProcessStart, onGap: (gap: Gap
  * Runs one init script, and records in `state` what was skipped. Returns 0 if the initialization may continue, or else
  * the entry point's exit code. Without `start`, the whole script is skipped.
  */
-export async function runOrSkipScript(
+async function runOrSkipScript(
   process: Process,
   state: SqlInitialization,
   path: string,

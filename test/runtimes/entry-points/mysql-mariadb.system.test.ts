@@ -2,7 +2,7 @@ import { describeEntryPoint, INIT_FOLDER } from "./cases.js";
 import { listSharedCases, queryWith, SETTINGS } from "./mysql-family.js";
 
 const query = queryWith("mariadb");
-const health = (args: string): string => `healthcheck.sh ${args} 2>&1; echo $?`;
+const health = (args: string): string => `unset MYSQL_HOST; healthcheck.sh ${args} 2>&1; echo $?`;
 
 /** The hash of `pw`. */
 const HASH = "*D821809F681A40A6E379B50D0463EFAE20BDD122";

@@ -11,7 +11,7 @@ describeEntryPoint("mysql", [
     args: SMALL_SERVER,
     checks: [
       {
-        command: query("SHOW BINLOG EVENTS IN 'binlog.000002'"),
+        command: query("SHOW BINLOG EVENTS"),
         stdout: /CREATE DATABASE.*shop_db/,
         isNotSimulated: true,
       },
