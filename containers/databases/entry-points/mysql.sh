@@ -31,6 +31,7 @@ mockube::choose_defaults() {
   fi
   # shellcheck disable=SC2206 # The options have no spaces.
   mockube_defaults+=($mockube_image_options)
+  [ -d /etc/mysql/conf.d ] || mysql_error "mysqld: Can't read dir of '/etc/mysql/conf.d/', which the image's /etc/my.cnf includes. Mount option files there, not over /etc/mysql"
   compgen -G '/etc/mysql/conf.d/*.cnf' >/dev/null || return 0
   grep -qsE "^\s*!includedir\s+(/etc/mysql/conf\.d|${mockube_image_config%/*})" /etc/mysql/my.cnf ||
     mockube::fail "replacing /etc/mysql/my.cnf while /etc/mysql/conf.d has option files is not supported for this machine's MySQL: begin that file with \"!includedir /etc/mysql/conf.d/\""

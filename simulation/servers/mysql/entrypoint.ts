@@ -17,7 +17,7 @@ import { runInitScripts } from "./init-scripts.js";
 import { logFormatOf, type MysqlLogValues } from "./messages.js";
 import { pidFileOf, socketPathOf } from "./runtime-files.js";
 import { initialize, runServer } from "./server.js";
-import { listStrayOptionFiles, readServerSettings } from "./settings.js";
+import { lacksIncludedFolder, listStrayOptionFiles, readServerSettings } from "./settings.js";
 import { MYSQL_STARTUP_RULES } from "./startup-rules.js";
 
 /** The PID of the temporary server that the entry point starts to initialize the database. */
@@ -53,8 +53,7 @@ class MysqlEntrypoint {
     await this.logStart();
 
     const settings = readServerSettings(process, command);
-    for (const path of listStrayOptionFiles(process, this.dialect))
-      await this.noteLeniency(`that the image may not read ${path}`);
+    await this.noteLenientOptionFiles();
     const dataDir = settings.get("datadir") as string;
     if (await refusesRealData(process, dataDir)) return 1;
     assignDataOwner(process.files, dataDir, "mysql");
@@ -153,6 +152,13 @@ class MysqlEntrypoint {
   /** Names a reason for which the real entry point would fail or act differently, and this one does not. */
   private noteLeniency(what: string): Promise<void> {
     return this.process.stderr.write(`docker-entrypoint.sh: not simulated by mockube, and ignored: ${what}\n`);
+  }
+
+  private async noteLenientOptionFiles(): Promise<void> {
+    const { process, dialect } = this;
+    for (const path of listStrayOptionFiles(process, dialect))
+      await this.noteLeniency(`that the image may not read ${path}`);
+    if (lacksIncludedFolder(process)) await this.noteLeniency("that the image stops without /etc/mysql/conf.d");
   }
 
   private async noteLenientSetup(settings: ReadonlyMap<string, string>): Promise<void> {

@@ -27,6 +27,13 @@ export function hasCustomMainConfig(process: Process): boolean {
   });
 }
 
+/** Whether a mount hides the folder that the image's own /etc/my.cnf includes. */
+export function lacksIncludedFolder(process: Process): boolean {
+  const { files } = process;
+  const isHidden = runUnobserved(files, () => files.kind("/etc/my.cnf") && !files.kind("/etc/mysql/conf.d"));
+  return Boolean(isHidden) && !hasCustomMainConfig(process);
+}
+
 /** The folders in /etc/mysql that the variants of the images include. */
 const INCLUDED_FOLDERS = ["mariadb.conf.d", "conf.d", "mysql.conf.d"];
 

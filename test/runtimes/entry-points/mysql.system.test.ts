@@ -22,7 +22,7 @@ describeEntryPoint("mysql", [
     title: "keeps its data folder and its socket if the container replaces /etc/mysql",
     env: { ...SETTINGS, MYSQL_ROOT_HOST: "localhost" },
     args: SMALL_SERVER,
-    files: { "/etc/mysql": { "my.cnf": "[mysqld]\nmax_connections=19\n" } },
+    files: { "/etc/mysql": { "my.cnf": "[mysqld]\nmax_connections=19\n", "conf.d/README": "" } },
     checks: [
       { command: query("SELECT @@max_connections"), stdout: "19" },
       { command: query("SELECT host FROM mysql.user WHERE user = 'root'"), stdout: "localhost" },
@@ -31,6 +31,14 @@ describeEntryPoint("mysql", [
         stdout: "/run/mysqld/mysqld.sock\n/var/lib/mysql/mysql",
       },
     ],
+  },
+  {
+    title: "stops if a mount hides conf.d",
+    env: SETTINGS,
+    files: { "/etc/mysql": { "my.cnf": "[mysqld]\n" } },
+    exitCode: 1,
+    log: ["Can't read dir of '/etc/mysql/conf.d/'"],
+    isNotSimulated: true,
   },
   {
     title: "reads conf.d in addition to a replaced /etc/mysql/my.cnf",

@@ -215,7 +215,8 @@ describe("a setting that is not simulated", () => {
     ["mysql:8.4", "MYSQL_ONETIME_PASSWORD", "mysql -h 127.0.0.1 -psecret -e 'SELECT 1'"],
     ["mariadb:11", "MARIADB_MASTER_HOST", "mariadb -psecret -e 'SHOW REPLICA STATUS'"],
   ])("can be a variable of %s: %s", async (image, name, command) => {
-    const { sh } = await databases().server(image, { env: { [name]: "1" } });
+    const login = { MARIADB_REPLICATION_USER: "copier", MARIADB_REPLICATION_PASSWORD: "x" };
+    const { sh } = await databases().server(image, { env: { ...login, [name]: "1" } });
     expect(await sh(command)).toContain(`${name} is not simulated by mockube`);
   });
 
