@@ -113,7 +113,7 @@ export class SharedProcess {
     }
   }
 
-  private async sample(): Promise<ProcessSample | undefined> {
+  async sample(): Promise<ProcessSample | undefined> {
     return this.active?.sample();
   }
 
