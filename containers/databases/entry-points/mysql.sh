@@ -22,7 +22,8 @@ mockube::load_file() {
 # The image's settings are in /etc/my.cnf, which a container replaces to drop them. Here, /etc/mysql/my.cnf includes
 # them instead, so a container that replaces either file needs a correction.
 mockube::choose_defaults() {
-  mockube_defaults+=(secure-file-priv=/var/lib/mysql-files)
+  # Naming the character set selects its own collation. conda-forge builds the server with another.
+  mockube_defaults+=(secure-file-priv=/var/lib/mysql-files character-set-server=utf8mb4)
   case ${1-} in --no-defaults | --defaults-file=*) return ;; esac
   # The machine's own file is hidden behind an empty one.
   if [ -s /etc/my.cnf ]; then

@@ -15,6 +15,8 @@ describeEntryPoint("mysql", [
         stdout: /CREATE DATABASE.*shop_db/,
         isNotSimulated: true,
       },
+      // This is MySQL's documented default, which the image's build keeps.
+      { command: query("SELECT @@collation_server"), stdout: "utf8mb4_0900_ai_ci", isNotSimulated: true },
       { command: query("SELECT @@secure_file_priv"), stdout: "/var/lib/mysql-files/", isNotSimulated: true },
     ],
   }),

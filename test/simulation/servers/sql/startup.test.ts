@@ -133,7 +133,18 @@ describe("server settings", () => {
   it.each([
     ["mysql:8.4", undefined, { args: ["--server-id=2", "--binlog-format=ROW"], env: { TZ: "UTC" } }],
     ["mysql:8.4", "sync_binlog, replicate_ignore_db", { args: ["--replicate-ignore-db=a"], before: includedFile }],
-    ["mariadb:11", "MARIADB_MASTER_HOST, TZ", { env: { MARIADB_MASTER_HOST: "a", MARIADB_REPLICATION_USER: "copier", MARIADB_REPLICATION_PASSWORD: "x", TZ: "Asia/Seoul" } }],
+    [
+      "mariadb:11",
+      "MARIADB_MASTER_HOST, TZ",
+      {
+        env: {
+          MARIADB_MASTER_HOST: "a",
+          MARIADB_REPLICATION_USER: "copier",
+          MARIADB_REPLICATION_PASSWORD: "x",
+          TZ: "Asia/Seoul",
+        },
+      },
+    ],
     ["postgres:16", undefined, {}],
     ["postgres:16", "datestyle, -e", { args: ["-c", "DateStyle=German", "-e"] }],
   ])("of %s are logged as not simulated: %s", async (image, names, options) => {
