@@ -69,14 +69,17 @@ function readScriptEnv(process: Process, dialect: SqlDialect, rootPassword: stri
   return env;
 }
 
-interface ScriptContext {
+interface MysqlScriptContext {
   readonly settings: MysqlSettings;
   readonly rootPassword: string;
   log(text: string): Promise<void>;
 }
 
 /** Returns the entry point's exit code, or EXITED_EARLY. */
-export function runInitScripts(server: SqlServer, { settings, rootPassword, log }: ScriptContext): Promise<number> {
+export function runInitScripts(
+  server: SqlServer,
+  { settings, rootPassword, log }: MysqlScriptContext,
+): Promise<number> {
   const { process, dialect } = server;
   const env = readScriptEnv(process, dialect, rootPassword);
   const shell = new InitShell(process, env, DEFINITIONS, shellVariablesOf(dialect, settings));
