@@ -3,7 +3,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach } from "@jest/globals";
 import { explainFailure } from "./failure-report.js";
 import { currentErrors, registerFirstAfterEach, registerLast } from "./jest-state.js";
-import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
+import { type ClusterPerTest, createClusterPerTest, FORK_TIMEOUT_MS } from "./per-test.js";
 import { markOwnHook } from "./redirect.js";
 
 /** The timeout for starting a cluster, which can exceed the runner's default hook timeout. */
@@ -24,7 +24,7 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<undefined>({
   after: (run) => afterAll(markOwnHook(run)),
   afterLast: (run) => registerLast(afterAll, markOwnHook(run)),
   // Declare no parameter, because Jest would treat it as a `done` callback and wait for it.
-  beforeEach: (run) => beforeEach(() => run(undefined)),
+  beforeEach: (run) => beforeEach(() => run(undefined), FORK_TIMEOUT_MS),
   afterEach: (run) => registerFirstAfterEach({ afterEach, beforeAll }, () => run(undefined)),
   afterHooks: (run) => registerLast(afterEach, () => run(undefined)),
   hasFailed: () => currentErrors().length > 0,

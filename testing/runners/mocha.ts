@@ -1,7 +1,7 @@
 /** The `mockube/mocha` entry point, which gives each test its own cluster. */
 
 import { explainFailure, type TestFailure } from "./failure-report.js";
-import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
+import { type ClusterPerTest, createClusterPerTest, FORK_TIMEOUT_MS } from "./per-test.js";
 import { markOwnHook } from "./redirect.js";
 
 interface MochaSuite extends Record<"afterEach" | "afterAll", MochaHook> {
@@ -116,6 +116,7 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext>
     }),
   beforeEach: (run) =>
     registerHook(["beforeEach", "setup"], function () {
+      this.timeout(FORK_TIMEOUT_MS);
       return run(this);
     }),
   afterEach(run) {

@@ -54,6 +54,9 @@ const THREAD_ADVICE = "Use clusterPerTest({ thread: true }), which is like threa
 const SHARED_HOOKS_NOTE =
   "Hooks have used the cluster before this test. If any of them belongs to another block, a replay must run the same tests as this run.";
 
+/** A test's fork may wait for real servers to start and to stop. Those waits have their own limits, which are shorter. */
+export const FORK_TIMEOUT_MS = 240_000;
+
 const CONCURRENT_TESTS_MESSAGE =
   "concurrent tests cannot share the cluster from clusterPerTest: start one with startCluster() before them, and have each test call `await cluster.fork()`";
 
