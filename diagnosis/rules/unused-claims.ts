@@ -2,10 +2,10 @@
 import type { PersistentVolumeClaim } from "../../client/api.js";
 import { say } from "../../client/explanations/phrase.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
-import { withOfficialImages } from "../containers/mapped-servers.js";
 import { findInnermostMount, findServerDirectory } from "../containers/server-directory.js";
 import { currentConfig } from "../containers/settings.js";
 import type { CheckContext, CheckRule } from "../context.js";
+import { withOfficialImages } from "../evidence/mapped-servers.js";
 import { findSetsByClaimPrefix, listClaimsByIndex } from "../objects/volumes.js";
 import { podSpecField, podSpecOf, podsOf, templateOf } from "../objects/workloads.js";
 import { select } from "../references/selectors.js";

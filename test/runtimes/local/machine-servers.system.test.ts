@@ -95,7 +95,7 @@ for (const [name, { write, read, port: podPort }] of Object.entries(SERVERS)) {
       const relayed = await cluster.portForward("pod/relay", 7000);
       expect(await read(relayed)).toEqual(["sencha", "matcha"]);
       await expect(read(relayed, "wrong")).rejects.toThrow(/password|denied|Authentication/i);
-      expect(notices).toEqual([]);
+      expect(notices).toEqual(podPort === 6379 ? [] : [expect.stringContaining("will start as after a crash")]);
     });
 
     // No simulated server stands for Valkey.
