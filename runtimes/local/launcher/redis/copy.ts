@@ -104,7 +104,7 @@ export class RedisCopy {
   }
 
   /** Fills the folder. Call it after `saveRedis`, with the same connection. */
-  async capture(call: CallServer, { dumpFile = "", takesSnapshots }: RedisSettings): Promise<SaveFailure | undefined> {
+  async capture(call: CallServer, { dumpFile, takesSnapshots }: RedisSettings): Promise<SaveFailure | undefined> {
     const { carryFolder, container, onHost } = this.options;
     const reply = await call("INFO");
     if (isLoading(reply)) return undefined;
@@ -121,8 +121,8 @@ export class RedisCopy {
       copyFileSync(onHost(info.config_file ?? ""), path.join(carryFolder, "sentinel.conf"));
     } else {
       const isPersistent = info.aof_enabled === "1" || Boolean(setup.config.save ?? takesSnapshots);
-      const hasOwnKeys = isPersistent && findVolume(container, path.posix.dirname(dumpFile)) !== undefined;
-      const failure = hasOwnKeys ? undefined : await this.captureKeys(call, onHost(dumpFile));
+      const hasOwnKeys = isPersistent && findVolume(container, setup.config.dir ?? dumpFile ?? "") !== undefined;
+      const failure = hasOwnKeys ? undefined : await this.captureKeys(call, dumpFile);
       if (failure) return failure;
       write("directives", `${listStartDirectives(info, { hasOwnKeys }).join("\n")}\n`);
     }
@@ -133,7 +133,9 @@ export class RedisCopy {
   }
 
   /** Leaves the server's folder as it was, so that a restart still loses the keys. */
-  private async captureKeys(call: CallServer, dump: string): Promise<SaveFailure | undefined> {
+  private async captureKeys(call: CallServer, dumpFile: string | undefined): Promise<SaveFailure | undefined> {
+    if (!dumpFile) return { reason: "it saves to no volume, and was started by a path that its image does not have" };
+    const dump = this.options.onHost(dumpFile);
     removeTreeSync(dump + SET_ASIDE);
     if (existsSync(dump)) linkSync(dump, dump + SET_ASIDE);
     try {
@@ -158,8 +160,8 @@ export class RedisCopy {
       context.warn(`the server of pod ${container.pod} differs after the fork or restore: ${problem}`);
     try {
       const state: RedisState = JSON.parse(readFileSync(path.join(carryFolder, STATE_FILE), "utf8"));
-      await this.whenLoaded(async (call, { dumpFile = "" }) => {
-        if (existsSync(path.join(carryFolder, KEYS_FILE))) putDumpBack(this.options.onHost(dumpFile));
+      await this.whenLoaded(async (call, { dumpFile }) => {
+        if (dumpFile && existsSync(path.join(carryFolder, KEYS_FILE))) putDumpBack(this.options.onHost(dumpFile));
         // A script that starts the server again would get the keys of the past.
         removeTreeSync(startFolder);
         for (const command of planRestore(state, await readSetup(call))) {
