@@ -1,5 +1,6 @@
 /** The option files of MySQL's programs. */
 
+import { posix } from "node:path";
 import { MAIN_CONFIG } from "../../../containers/databases/mysql.js";
 import { runUnobserved } from "../../files/observer.js";
 import type { Process } from "../../kernel/program.js";
@@ -14,10 +15,6 @@ import { isAtLeast } from "../versions.js";
 export type MysqlSettings = ReadonlyMap<string, string>;
 
 export const MYSQL_PORT = 3306;
-export const MYSQL_SOCKET = "/var/run/mysqld/mysqld.sock";
-
-/** The default of MySQL's RPM packages, which applies without the image's /etc/my.cnf. */
-export const PACKAGE_SOCKET = "/var/lib/mysql/mysql.sock";
 
 /** Whether /etc/my.cnf exists, and is not the image's. */
 export function hasCustomMainConfig(process: Process): boolean {
@@ -30,6 +27,13 @@ export function hasCustomMainConfig(process: Process): boolean {
   });
 }
 
+/** Whether a mount hides the folder that the image's own /etc/my.cnf includes. */
+export function lacksIncludedFolder(process: Process): boolean {
+  const { files } = process;
+  const isHidden = runUnobserved(files, () => files.kind("/etc/my.cnf") && !files.kind("/etc/mysql/conf.d"));
+  return Boolean(isHidden) && !hasCustomMainConfig(process);
+}
+
 /** The folders in /etc/mysql that the variants of the images include. */
 const INCLUDED_FOLDERS = ["mariadb.conf.d", "conf.d", "mysql.conf.d"];
 
@@ -38,6 +42,17 @@ export const isMariadbImage = ({ files }: Process): boolean =>
 
 const listOptionFiles = ({ files }: Process, folder: string): string[] =>
   listFiles(files, folder).filter((path) => path.endsWith(".cnf"));
+
+/** Lists the option files that the simulation reads, although this release of the image does not include their folder. */
+export function listStrayOptionFiles(process: Process, { product, version }: SqlDialect): string[] {
+  const seen = new Set<string>();
+  for (const path of ["/etc/my.cnf", "/etc/mysql/my.cnf"]) readOptionFile(process, path, [], seen);
+  const included = new Set(seen.values().map(posix.normalize));
+  const ownFolder = product === "MariaDB" ? "mariadb.conf.d" : !isAtLeast(version, "8") && "mysql.conf.d";
+  return INCLUDED_FOLDERS.filter((name) => name !== ownFolder)
+    .flatMap((name) => listOptionFiles(process, `/etc/mysql/${name}`))
+    .filter((path) => !included.has(path));
+}
 
 /** Matches `[group]`, `name` or `name = value`. An unquoted value ends at a `#` comment. */
 const OPTION_FILE_LINE = /^(?:\[(.*)\]|([\w-]+)\s*(?:=\s*("[^"]*"|'[^']*'|[^#]*))?)/;
