@@ -136,7 +136,7 @@ mockube::define_script_variables() {
 mockube::report_failed_start() {
   ! kill -0 "$mockube_temporary_server" 2>/dev/null || return 0
   [ ! -e "$mockube_own_folder/mongod.log" ] || tail -n 5 "$mockube_own_folder/mongod.log" >&2
-  wait "$mockube_temporary_server" || exit
+  wait "$mockube_temporary_server" || exit $?
 }
 
 mockube::initialize() {

@@ -58,12 +58,16 @@ describeEntryPoint("mongo", [
 ]);
 
 // The simulation has no temporary server unless there are init scripts.
-describeEntryPoint("mongo", [
-  {
-    title: "ends with the temporary server's exit code",
-    env: ROOT,
-    args: ["--replSet", "rs0", "--configsvr"],
-    exitCode: 2,
-    log: ["Cannot start a configsvr as a standalone server"],
-  },
-], { hasSimulation: false });
+describeEntryPoint(
+  "mongo",
+  [
+    {
+      title: "ends with the temporary server's exit code",
+      env: ROOT,
+      args: ["--replSet", "rs0", "--configsvr"],
+      exitCode: 2,
+      log: ["Cannot start a configsvr as a standalone server"],
+    },
+  ],
+  { hasSimulation: false },
+);
