@@ -84,7 +84,8 @@ describe("a simulated server", () => {
   const nginx = (sites: string) => `echo '${sites}' > /etc/nginx/conf.d/default.conf; nginx -g 'daemon off;'`;
   const apache = (config: string) =>
     `sed -i /^Listen/d conf/httpd.conf; printf '${config}' >> conf/httpd.conf; httpd-foreground`;
-  const mongod = (config: string, entrypoint = "") => `printf '${config}' > /m.conf; ${entrypoint} mongod -f /m.conf`;
+  const mongod = (config: string, entrypoint = "", option = "-f") =>
+    `printf '${config}' > /m.conf; ${entrypoint} mongod ${option} /m.conf`;
 
   it.each([
     ["busybox", "httpd -f -p 127.0.0.1:80", 80, LOOPBACK_ONLY],
@@ -110,7 +111,9 @@ describe("a simulated server", () => {
     ["mongo:7", "mongod --bind_ip localhost,web-0", 27017, EVERYONE],
     ["mongo:7", "docker-entrypoint.sh mongod", 27017, EVERYONE],
     ["mongo:7", "docker-entrypoint.sh --bind_ip=127.0.0.1", 27017, LOOPBACK_ONLY],
-    ["mongo:7", mongod("net:\\n  bindIp: 127.0.0.1", "docker-entrypoint.sh"), 27017, LOOPBACK_ONLY],
+    ["mongo:7", mongod("net:\\n  bindIp: 127.0.0.1", "docker-entrypoint.sh", "--config"), 27017, LOOPBACK_ONLY],
+    // The image's entry point knows only the long option, and so adds --bind_ip_all.
+    ["mongo:7", mongod("net:\\n  bindIp: 127.0.0.1", "docker-entrypoint.sh"), 27017, EVERYONE],
     ["mongo:7", mongod("net:\\n  # bindIp: 127.0.0.1", "docker-entrypoint.sh"), 27017, EVERYONE],
     ["mongo:7", mongod("net:\\n  bindIpAll: true"), 27017, EVERYONE],
     ["mongo:7", mongod("net:\\n  bindIp: 127.0.0.1, 0.0.0.0"), 27017, EVERYONE],

@@ -16,6 +16,7 @@ import {
 } from "../../../diagnosis/findings/finding.js";
 import { findWorkload, podsOf, WORKLOADS } from "../../../diagnosis/objects/workloads.js";
 import { listCustomSubjects, listSubjects } from "../../../diagnosis/rules/index.js";
+import { readinessOf } from "../../../diagnosis/rules/readiness.js";
 import { describeOwnRefusals } from "../../../diagnosis/why/remarks.js";
 
 /** The sections of the report that show findings. */
@@ -64,13 +65,22 @@ function isExplained({ object, repeatsReasons }: RawFinding, unready: ReadonlySe
   return repeatsReasons === true && (WORKLOADS.has(object.kind) || object.kind === "PersistentVolumeClaim");
 }
 
+/** Without a failure, only a mistake in an object that looks ready is a problem. Any other may be on its way. */
+function selectCertainProblems(context: CheckContext, findings: readonly RawFinding[]): RawFinding[] {
+  const ready = listSubjects(context.informers).filter((subject) => readinessOf(context, subject) === true);
+  const readyKeys = new Set(ready.map(({ ref }) => keyOfObject(ref)));
+  const isCertain = ({ object, concerns }: RawFinding): boolean => !concerns && readyKeys.has(keyOfObject(object));
+  return findings.filter((raw) => sectionOf(raw, false) !== "problems" || isCertain(raw));
+}
+
 export async function collectReportFindings(
   checkContext: CheckContext,
   afterFailure: boolean,
   unready: ReadonlySet<string>,
 ): Promise<ReportFindings> {
   const { context, findings } = await collectFindings(checkContext, translatorFor(checkContext), { afterFailure });
-  const unexplained = findings.filter((raw) => !isExplained(raw, unready));
+  const selected = afterFailure ? findings : selectCertainProblems(context, findings);
+  const unexplained = selected.filter((raw) => !isExplained(raw, unready));
   const hasFix = unexplained.some((raw) => raw.fix && sectionOf(raw, afterFailure));
   const bySection: Partial<Record<FindingSection, RawFinding[]>> = {};
   for (const raw of unexplained) {
