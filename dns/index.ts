@@ -18,7 +18,7 @@ import { toPodAnswer } from "./server/blocks.js";
 import { createExchange, type DnsExchange } from "./server/exchange.js";
 import { type NameFaults, withFaults } from "./server/faults.js";
 import { CorefileServer } from "./server/server.js";
-import { watchCluster, watchCorefile } from "./watch.js";
+import { type ReturningPods, watchCluster, watchCorefile } from "./watch.js";
 
 export interface DnsResponder {
   /** The port for UDP and TCP, or 0 if no sockets are open. */
@@ -79,6 +79,7 @@ interface DnsOptions {
   readonly extra?: Readonly<Partial<Record<PodsMode, number>>>;
   /** Called when the ConfigMap's Corefile is rejected, and without a message when it is then corrected or removed. */
   readonly onCorefileError?: (message: string | undefined) => void;
+  readonly returningPods?: ReturningPods | undefined;
   /** Injected faults. */
   readonly faults?: NameFaults;
   /**
@@ -125,7 +126,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
 async function startResponder(options: DnsOptions, cleanups: DnsCleanups): Promise<Omit<DnsResponder, "stop">> {
   const { informers, clock, host, log, random } = options;
   const zone = new ClusterZone(() => clock.now());
-  const clusterWatch = watchCluster(zone, informers);
+  const clusterWatch = watchCluster(zone, informers, options.returningPods);
   cleanups.push(() => clusterWatch.stop());
   if (options.deferSyncUntil) void options.deferSyncUntil.then(clusterWatch.begin);
   else clusterWatch.begin();

@@ -2,6 +2,7 @@ import type { ApiObject } from "../api/kinds/object.js";
 import type { TypedResource } from "../api/kinds/resources.js";
 import { CONFIG_MAPS, ENDPOINT_SLICES, NAMESPACES, PODS, SERVICES } from "../api/kinds/resources.js";
 import type { ConfigMap } from "../api/kinds/schema/api/core.v1.js";
+import type { Endpoint, EndpointSlice } from "../api/kinds/schema/api/discovery.v1.js";
 import type { Informers } from "../client/client.js";
 import type { ClusterZone } from "./plugins/kubernetes/zone.js";
 
@@ -17,10 +18,29 @@ interface ZoneFeed {
 }
 
 /**
+ * The pods that are unready only because a fork or a restore starts their processes again. They keep their names, which a
+ * member of a replica set resolves before it is ready.
+ */
+export interface ReturningPods {
+  has(uid: string): boolean;
+  /** Resolves when all are back or given up. */
+  whenBack(): Promise<void>;
+}
+
+/** Returns undefined if the slice has no such pod. */
+function withReturningPods(slice: EndpointSlice, returning: ReturningPods): EndpointSlice | undefined {
+  const isReturning = ({ conditions, targetRef }: Endpoint): boolean =>
+    conditions?.ready === false && !conditions.terminating && returning.has(targetRef?.uid ?? "");
+  if (!slice.endpoints?.some(isReturning)) return undefined;
+  const asReady = (endpoint: Endpoint): Endpoint => ({ ...endpoint, conditions: { ready: true } });
+  return { ...slice, endpoints: slice.endpoints.map((each) => (isReturning(each) ? asReady(each) : each)) };
+}
+
+/**
  * Keeps the DNS zone in sync with the cluster after `begin` is called. Updates are synchronous with the commit, so a
  * query that follows a write sees the new state.
  */
-export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed {
+export function watchCluster(zone: ClusterZone, informers: Informers, returning?: ReturningPods): ZoneFeed {
   const cleanups: (() => void)[] = [];
   const mirrorIntoZone = <T extends ApiObject>(
     resource: TypedResource<T>,
@@ -32,12 +52,23 @@ export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed 
   };
   let isWatchingPods = false;
   let isStopped = false;
+  const putSlice = (slice: EndpointSlice): void => {
+    const shown = returning && withReturningPods(slice, returning);
+    zone.putEndpointSlice(shown ?? slice);
+    if (!shown) return;
+    const { namespace = "", name = "" } = slice.metadata;
+    void returning.whenBack().then(() => {
+      // A later version has a turn of its own.
+      if (!isStopped && informers.informer(ENDPOINT_SLICES).get(namespace, name) === slice)
+        zone.putEndpointSlice(slice);
+    });
+  };
   return {
     begin() {
       if (zone.synced || isStopped) return;
       mirrorIntoZone(NAMESPACES, zone.putNamespace, zone.removeNamespace);
       mirrorIntoZone(SERVICES, zone.putService, zone.removeService);
-      mirrorIntoZone(ENDPOINT_SLICES, zone.putEndpointSlice, zone.removeEndpointSlice);
+      mirrorIntoZone(ENDPOINT_SLICES, putSlice, zone.removeEndpointSlice);
       zone.synced = true;
     },
     watchPods() {

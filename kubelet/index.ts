@@ -73,6 +73,8 @@ export interface Kubelet extends Controller {
   awaitsServers(stage: RestoreStage): boolean;
   /** Returns undefined unless their restore has begun, and has not reached this stage. */
   whenServersReach(stage: RestoreStage): Promise<void> | undefined;
+  /** Whether the pod was ready in the origin, with a process of this machine, and that restore is not complete. */
+  isReturning(uid: string): boolean;
   /** For faults, which act on a pod's containers directly. */
   findPodRecord(uid: string): PodRecord | undefined;
   /** The pods whose objects are gone, and whose containers still run on an offline node. */
@@ -111,6 +113,10 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
     },
     awaitsServers: (stage) => expected !== undefined || findRestore(stage) !== undefined,
     whenServersReach: (stage) => findRestore(stage)?.whenReached(stage),
+    isReturning(uid) {
+      const { containers = [] } = (expected ?? findRestore("complete")?.record)?.find((pod) => pod.uid === uid) ?? {};
+      return containers.some(({ wasExternal }) => wasExternal) && containers.every(({ wasReady }) => wasReady);
+    },
     listDeletedPodsOn: (node) => running?.outages.listDeletedPodsOn(node) ?? [],
     findPodRecord: (uid) => running?.runtimeManager.find(uid),
     async stopSimulatedContainers(terms) {

@@ -157,6 +157,7 @@ async function startClusterDns(plane: ControlPlane, port: number, shutdown: Shut
   };
   const { informers } = plane.api;
   const { clock } = plane.time;
+  const { pods } = plane.components;
   const dns = await startDns({
     ...settings,
     extra,
@@ -170,6 +171,10 @@ async function startClusterDns(plane: ControlPlane, port: number, shutdown: Shut
     log,
     random: seededRandom(plane.seeds.names ^ DNS_SEED),
     faults: plane.api.faults.dns,
+    returningPods: pods && {
+      has: (uid) => pods.mappedImages.hasLaunchers && pods.kubelet.isReturning(uid),
+      whenBack: () => plane.time.startupGate.waitForServers(),
+    },
     onCorefileError: createCorefileReporter(plane),
     deferSyncUntil: plane.start.kind === "deferred" ? plane.start.ensureStarted() : undefined,
   });

@@ -2,6 +2,7 @@ import pg from "pg";
 import { describe, expect, it } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
 import { serviceFor } from "../../cluster/parity/scenario.js";
+import { hasNamespaces } from "../../support/tools.js";
 import { pod, probed, start, startPod, statusOf } from "../fixtures.js";
 import { envOf, PASSWORD, queryMysql, queryPostgres, RELEASES, SERVERS } from "./machine-servers.js";
 
@@ -198,3 +199,19 @@ for (const image of ["redis", "valkey/valkey"]) {
     });
   });
 }
+
+describe.skipIf(!hasNamespaces())("a fork of a program behind a headless Service", () => {
+  // MongoDB leaves its replica set for good if it cannot resolve its own name as it starts.
+  const MEMBER = `dns.lookup("member.default.svc", (error) => http.createServer((_, response) => response.end(error?.code ?? "found")).listen(8080))`;
+
+  it("resolves the program's name before that is ready again, also after a restore", async () => {
+    const { cluster } = await start({ command: [process.execPath, "-e", MEMBER] });
+    const service = serviceFor("member", 8080);
+    await cluster.apply({ ...service, spec: { ...service.spec, clusterIP: "None" } });
+    await startPod(cluster, "member", { image: "app", ...probed() });
+    await using fork = await cluster.fork();
+    expect(await count(fork, "member")).toBe("found");
+    await cluster.restore(await cluster.snapshot());
+    expect(await count(cluster, "member")).toBe("found");
+  });
+});
