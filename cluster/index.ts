@@ -7,6 +7,7 @@ export { ApiError, type ResourceRef } from "../client/index.js";
 export type { CheckReport } from "../diagnosis/check/index.js";
 export type { Finding } from "../diagnosis/findings/finding.js";
 export type { FixStep } from "../diagnosis/findings/fix-steps.js";
+export type { ChangedField, ObjectChange } from "../diagnosis/changes/types.js";
 export type { Explanation, Reason } from "../diagnosis/why/types.js";
 export type { NodePool } from "../kubelet/index.js";
 export type { ImageMapping } from "../runtimes/local/mapping.js";

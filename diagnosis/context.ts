@@ -19,6 +19,8 @@ import type { SearchContext } from "./objects/similar-names.js";
 import type { CheckSubject } from "./objects/workloads.js";
 import type { InjectedFault, ListedFault } from "./records/faults.js";
 import type { FormerPod } from "./records/former-addresses.js";
+import type { FailingOperation } from "./records/former-failures.js";
+import type { ObjectHistory } from "./records/object-history.js";
 import type { ProxyRecord } from "./records/proxy-record.js";
 import type { RefusedUpdateRecord } from "./records/refused-updates.js";
 import type { SkipHistory } from "./records/skip-history.js";
@@ -76,12 +78,15 @@ export interface CheckContext extends ContainerFacts, AdviceReader, SearchContex
   readonly proxyRecord: ProxyRecord;
   readonly skipHistory: SkipHistory;
   readonly dataHistory: DataHistory;
+  readonly objectHistory: ObjectHistory;
   readonly volumeFiles: VolumeFiles;
   readonly localPorts: LocalPorts;
   /** Why the last pod that a Job deleted had failed, by the Job's UID, and why a Helm test had, by `keyOfObject`. */
   readonly deletedPods: Map<string, Advice>;
   /** The deleted pods that had these addresses last. */
   readonly formerAddresses: Map<string, FormerPod>;
+  /** What kept failing in deleted pods, by their UIDs. */
+  readonly formerFailures: Map<string, FailingOperation>;
   /** The revisions of workloads whose pods have worked, but may be gone. */
   readonly workingRevisions: Set<string>;
   readonly clusterDomain: string;
@@ -98,6 +103,8 @@ export interface CheckContext extends ContainerFacts, AdviceReader, SearchContex
   builtInObjects(): readonly BuiltInObject[];
   /** Judges an object as `cluster.wait(…, "ready")` does. */
   readyVerdict(kind: Kind, object: ConventionalObject): WaitVerdict;
+  /** Judges an object by its status alone, which suits a past version. */
+  hadReadyStatus(kind: Kind, object: ConventionalObject): boolean;
   /** Returns the last lines of the log of one run of a container, or "" if it has none. */
   logTail(attempt: ContainerAttempt, lines: number, isNewOnly?: boolean): string;
   /** Whether containers with this image run something real. */

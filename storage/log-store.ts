@@ -6,6 +6,8 @@ import { EntryShrinker } from "./large/entry-shrinker.js";
 import { Packer } from "./large/pack.js";
 import type { RevisionLog } from "./revision-log.js";
 import {
+  type ChangedKey,
+  type ChangeLog,
   CompactedError,
   type DecideWrite,
   FutureRevisionError,
@@ -62,6 +64,7 @@ export class LogStore implements OpenedStore {
   /** Entries up to this revision may be shared with a fork, so their parsed objects are kept. */
   #forkRevision = 0;
   pagedRevision = 0;
+  onCommit: ChangeLog["onCommit"];
   #isCommitScheduled = false;
   /** Set while the disk is full. Creating objects is rejected during that time. */
   #isDiskFull = false;
@@ -145,6 +148,16 @@ export class LogStore implements OpenedStore {
     const recentEvents = this.#ring.eventsAfter(deliveredRevision, prefix);
     if (recentEvents.length > 0) onEvents(recentEvents);
     return this.#watchers.add(prefix, Math.max(afterRevision, this.#revision), onEvents);
+  }
+
+  listChanges(prefix: string, afterRevision: number): ChangedKey[] {
+    this.#checkOpen();
+    if (afterRevision < this.compacted) throw new CompactedError(afterRevision, this.compacted);
+    return this.#log.changedKeys(prefix, afterRevision);
+  }
+
+  readChange(revision: number): StoreEvent {
+    return this.#log.events("", revision - 1, revision, 1, this.#keys)[0];
   }
 
   async compact(revision: number): Promise<void> {
@@ -241,6 +254,7 @@ export class LogStore implements OpenedStore {
       }
       this.#dropParsedForms();
       this.#applyEvents(events);
+      this.onCommit?.(events[0].revision);
       const unwatched = this.#watchers.publish(events);
       this.#reclaimMemory(events, unwatched);
     }

@@ -1,6 +1,6 @@
 import type { StorageError } from "./errors.js";
 import type { LazyKeyRange } from "./large/lazy-key-range.js";
-import type { KeyValue, SavedHistory, StoreEvent } from "./store.js";
+import type { ChangedKey, KeyValue, SavedHistory, StoreEvent } from "./store.js";
 import type { DiskReserve } from "./writes/reserve.js";
 
 /** The contents of the log when it is opened. */
@@ -50,6 +50,8 @@ export interface RevisionLog {
   ): { entries: KeyValue[]; remaining: number };
   /** At most `limit` events with `after` < revision <= `upTo`, in order. */
   events(prefix: string, after: number, upTo: number, limit: number, live: LiveView): StoreEvent[];
+  /** The keys of all events after a revision, in order. */
+  changedKeys(prefix: string, after: number): ChangedKey[];
   /** Persists a new compaction revision. Older history becomes unreadable, and `sweep` deletes it later. */
   compact(revision: number): void;
   /** Deletes one batch of compacted records. Returns true when none remain. */

@@ -180,7 +180,20 @@ export interface WatchOptions {
   onEvents(events: readonly StoreEvent[]): void;
 }
 
-export interface Store {
+/** A write, without its value. */
+export type ChangedKey = Pick<StoreEvent, "key" | "revision">;
+
+/** Read access to the writes that compaction has not discarded. */
+export interface ChangeLog {
+  /** Lists the writes under a prefix after a revision, in order. It reads no values. Throws CompactedError. */
+  listChanges(prefix: string, afterRevision: number): ChangedKey[];
+  /** Reads one of the writes that `listChanges` has returned in this turn. */
+  readChange(revision: number): StoreEvent;
+  /** Called with the first revision of each commit, before the watchers are. A fork does not inherit it. */
+  onCommit: ((revision: number) => void) | undefined;
+}
+
+export interface Store extends Partial<ChangeLog> {
   /** Whether each commit is flushed to the disk. Files that belong to the objects should then be flushed too. */
   readonly fsync?: boolean;
   /** Checks the store's files, and returns an error if one was removed, moved or replaced while it was open. */

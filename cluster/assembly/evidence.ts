@@ -12,6 +12,7 @@ import { DataHistory } from "../../diagnosis/records/volumes/store.js";
 import { matchesImage } from "../../runtimes/common/image-names.js";
 import { lazyContainerEvidence } from "../evidence/container-evidence.js";
 import { SimulatedImages } from "../evidence/simulated-images.js";
+import { StoreHistory } from "../evidence/store-history.js";
 import { listWarningEvents } from "../evidence/warning-events.js";
 import { createWhy, type Why } from "../evidence/why.js";
 import { launcherSettings } from "../options/launcher-settings.js";
@@ -19,11 +20,12 @@ import type { ClusterEvidence, PlaneBasis, PlaneWith } from "../plane/types.js";
 import type { SimulatedPods } from "../pods/simulated-pods.js";
 import { lazyVolumeFiles } from "../pods/volume-files.js";
 import { isManualClock } from "../time/skipping/clock.js";
-import { createReadyCheck } from "../waiting/conditions.js";
+import { createReadyCheck, createWaitCheck } from "../waiting/conditions.js";
 import { listUnrestoredClasses, listUnrestoredObjects } from "./unrestored-objects.js";
 
 const MAX_JOBS_WITH_DELETED_PODS = 200;
 const MAX_FORMER_ADDRESSES = 1000;
+const MAX_FORMER_FAILURES = 5000;
 const MAX_FAILED_CONNECTIONS = 20;
 
 /** The records to which the API server reports each update. They exist before the rest of the evidence. */
@@ -58,6 +60,7 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
     ...parts.updateRecords,
     skipHistory,
     dataHistory: new DataHistory({ folder: logFolder, informers, log, store: storage.store }),
+    objectHistory: new StoreHistory(storage.store, () => clock.now()),
     volumeFiles: lazyVolumeFiles(() => getPods()?.volumeFiles),
     localPorts: {
       find: (uid) => getPods()?.mappedImages.findAllPorts(uid),
@@ -66,6 +69,7 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
     proxyRecord: parts.proxyRecord,
     deletedPods: new BoundedMap(MAX_JOBS_WITH_DELETED_PODS),
     formerAddresses: new BoundedMap(MAX_FORMER_ADDRESSES),
+    formerFailures: new BoundedMap(MAX_FORMER_FAILURES),
     workingRevisions: new Set(),
     caller: "javascript",
     kubeconfig() {
@@ -82,6 +86,7 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
     },
     hasManualClock: isManualClock(clock),
     readyVerdict: (kind, object) => createReadyCheck(kind, informers)(object),
+    hadReadyStatus: (kind, object) => createWaitCheck(kind, "ready")(object) === true,
     logTail: (attempt, lines, isNewOnly) =>
       getPods()?.logTail(attempt, lines, Number.POSITIVE_INFINITY, isNewOnly) ?? "",
     ...lazyContainerEvidence(() => getPods()?.kubelet.containerAccess),

@@ -7,6 +7,7 @@ import { recordDataHistory } from "../../diagnosis/data/recorder.js";
 import { rememberDeletedPods } from "../../diagnosis/deleted-pods.js";
 import { rememberWorkingRevisions } from "../../diagnosis/fixes/working-revisions.js";
 import { rememberFormerAddresses } from "../../diagnosis/records/former-addresses.js";
+import { rememberFormerFailures } from "../../diagnosis/records/former-failures.js";
 import { startDns } from "../../dns/index.js";
 import { signRequest } from "../../server/auth/sign.js";
 import { launcherSettings } from "../options/launcher-settings.js";
@@ -111,6 +112,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
       recordDataHistory(plane.evidence.checkContext),
       rememberDeletedPods(plane.evidence.checkContext),
       rememberFormerAddresses(plane.evidence.checkContext),
+      rememberFormerFailures(plane.evidence.checkContext),
       rememberWorkingRevisions(plane.evidence.checkContext),
     ].map(toStartStep);
   if (pods && config.options.placeholderSecrets) yield toStartStep(createPlaceholderSecretController(skipHistory));

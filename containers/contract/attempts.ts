@@ -14,7 +14,9 @@ export interface PolicyRefusal {
 
 export type NetworkRefusal =
   /** `noRoute` means that kube-proxy has no rule for the port, or that no pod has the address. */
-  | { readonly reason: "noName" | "noAnswer" | "noRoute" | "noEndpoint" }
+  /** `isUnsearched` is set if the resolver has queried a relative name only as it was written. */
+  | { readonly reason: "noName"; readonly isUnsearched?: true }
+  | { readonly reason: "noAnswer" | "noRoute" | "noEndpoint" }
   /** The name server has answered with an error, such as SERVFAIL, that does not say whether the name exists. */
   | { readonly reason: "dnsError"; readonly rcode: string }
   /** `open` is undefined if the pod has a local process, whose sockets are not known. */

@@ -225,6 +225,10 @@ export const FINDINGS = {
     ["warning"],
     "A Service selects no pod, but almost matches one, or one in another namespace, or is named after a workload that declares its target port and has no Service.",
   ),
+  ReplacedEndpoints: finding(
+    ["warning"],
+    "A Service has a selector, so Kubernetes replaces the addresses of the Endpoints that a manifest or a chart defines for it.",
+  ),
   NoPodDNSNames: finding(
     ["warning", "note"],
     "A StatefulSet's `serviceName` is not a Service that selects its pods. A Service without a selector is accepted. It is a note for a single replica, unless another headless Service selects the pod.",

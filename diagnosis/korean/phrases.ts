@@ -1,4 +1,5 @@
 import { KOREAN_BUILT_INS } from "./built-ins.js";
+import { KOREAN_CHANGES } from "./changes.js";
 import { KOREAN_DATA } from "./data.js";
 import { KOREAN_EVERYDAY } from "./everyday.js";
 import { KOREAN_FAULTS } from "./faults.js";
@@ -25,6 +26,7 @@ import { KOREAN_WORKLOADS } from "./workloads.js";
 export const KOREAN: Readonly<Record<string, string>> = {
   ...REAL_PROGRAMS,
   ...KOREAN_BUILT_INS,
+  ...KOREAN_CHANGES,
   ...KOREAN_DATA,
   ...KOREAN_EVERYDAY,
   ...KOREAN_FAULTS,

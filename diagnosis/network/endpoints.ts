@@ -23,7 +23,12 @@ import { resolveServiceSelector } from "../references/namesakes.js";
 import { select } from "../references/selectors.js";
 
 /** The cluster, and the pod whose attempt has failed. `secretLabel` starts its host name, if that is from a Secret. */
-export type Inquiry = CheckContext & { readonly pod: Pod; readonly secretLabel?: string | undefined };
+export type Inquiry = CheckContext & {
+  readonly pod: Pod;
+  readonly secretLabel?: string | undefined;
+  /** Set if the resolver has not tried the name with its search path. */
+  readonly isUnsearched?: boolean | undefined;
+};
 
 export interface NetworkCause {
   readonly because: Phrase;

@@ -1,5 +1,6 @@
 /** Explains a failed lookup or connection. The record has the reason, and the current objects add the values and the fix. */
 
+import { formatLabels } from "../../api/kinds/printing.js";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { type Phrase, type PhraseValue, say } from "../../client/explanations/phrase.js";
@@ -114,6 +115,9 @@ export function explainClosedPort(
   const { address } = refusal.endpoint;
   const owner = address === inquiry.pod?.status?.podIP ? say`the pod itself` : address;
   const because = describeClosedPort(server ? nameFor(inquiry, server) : owner, closed, refusal.open);
+  const selector = service && owner !== address && selectorOf(service);
+  if (selector && !refusal.open?.length)
+    return { because, facts: [say`the Service selects ${formatLabels(selector)}, which the client's own pod has`] };
   const open = server ? inquiry.findListeners(server.metadata.uid ?? "", closed) : refusal.open;
   // The real server may open more ports than the simulated one.
   if (!open?.length) {
@@ -159,7 +163,7 @@ export function explainFailure(inquiry: Inquiry, failure: NetworkFailure): Netwo
   const shownHost = maskHost(informers, pod, host, config);
   const secretLabel = shownHost === host ? undefined : host.toLowerCase().split(".")[0];
   if (port === undefined) {
-    const masked = { ...inquiry, secretLabel };
+    const masked = { ...inquiry, secretLabel, isUnsearched: refusal.reason === "noName" && refusal.isUnsearched };
     const cause = refusal.reason === "noName" ? explainName(masked, host) : explainOutage(masked, host, refusal);
     return { what: say`the lookup of ${shownHost}`, ...cause };
   }

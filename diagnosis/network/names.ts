@@ -13,6 +13,7 @@ import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import type { NetworkRefusal } from "../../containers/contract/index.js";
 import { isOrdinalInRange, ordinalOf, parentAndOrdinal, replicasOf } from "../../controllers/statefulset/identity.js";
+import { podResolverConfig } from "../../dns/explain/search.js";
 import { explainMissingBuiltIn } from "../built-ins/objects.js";
 import { objectRef } from "../findings/advice.js";
 import { formatList } from "../findings/finding.js";
@@ -194,6 +195,20 @@ function explainAlias(inquiry: Inquiry, externalName: string, isAliased: boolean
   return { ...target, because, facts: [say`${externalName}: ${target.because}`, ...(target.facts ?? [])] };
 }
 
+const qualifiedName = ({ clusterDomain }: Inquiry, { host, name, namespace }: ReturnType<typeof parseName>): string =>
+  [host, name, namespace, "svc", clusterDomain].filter(Boolean).join(".");
+
+/** musl tries a name with at least `ndots` dots only as it is written. */
+function explainUnsearched(inquiry: Inquiry, text: string, fullName: string): NetworkCause {
+  const { metadata, spec } = inquiry.pod;
+  const { ndots } = podResolverConfig(metadata.namespace ?? "", inquiry.clusterDomain, spec);
+  const because =
+    text.split(".").length > ndots
+      ? say`the pod has ndots ${ndots}, and its resolver does not apply the search path to a name with that many dots`
+      : say`the program did not apply the search path`;
+  return withSimilar(inquiry, because, fullName);
+}
+
 /** If the objects define the name now, the next lookup works only if the Corefile serves them. */
 export function explainName(inquiry: Inquiry, text: string): NetworkCause {
   const cause = explainFromObjects(inquiry, text, false);
@@ -235,6 +250,7 @@ function explainFromObjects(inquiry: Inquiry, text: string, isAliased: boolean):
     return withSimilar(inquiry, say`the cluster domain is ${clusterDomain}`, qualified);
   if (isAliased && !domain) return withSimilar(inquiry, say`the search path does not apply to an alias`, qualified);
   if (isAbsolute && !domain) return withSimilar(inquiry, say`the program did not apply the search path`, qualified);
+  if (inquiry.isUnsearched && !domain) return explainUnsearched(inquiry, text, qualifiedName(inquiry, parsed));
   if (parsed.srvQuery) return explainSrvName(inquiry, service, parsed.srvQuery);
   if (host) return explainPodName(inquiry, service, host, suffix);
   const { clusterIP, externalName } = service.spec;

@@ -21,7 +21,7 @@ export type ProxyRequestFailure = { readonly status: number } & (
   | { readonly reason: "noRule" | "invalidRule" | "bodyTooLarge" | "invalidResponse" | "timeout" }
 );
 
-export type ProxyRefusal = ProxyRequestFailure & RepeatedAttempts & { readonly target: string };
+export type ProxyRefusal = ProxyRequestFailure & RepeatedAttempts & { readonly target: string; readonly since: number };
 
 const MAX_OBJECTS = 200;
 const MAX_TARGET_LENGTH = 254;
@@ -48,8 +48,9 @@ export class ProxyRecord {
     if (failure) {
       const at = this.now();
       // Clients on the host do not follow the cluster's clock, so requests at the same instant all count.
-      const last = previous?.reason === failure.reason ? previous : { at, count: 0, intervalMs: 0 };
-      const entry = { ...failure, target, at, count: last.count + 1, intervalMs: at - last.at || last.intervalMs };
+      const last = previous?.reason === failure.reason ? previous : { at, since: at, count: 0, intervalMs: 0 };
+      const intervalMs = at - last.at || last.intervalMs;
+      const entry = { ...failure, target, at, since: last.since, count: last.count + 1, intervalMs };
       const oldest = record.filter(({ reason }) => reason === failure.reason).at(-MAX_PER_KIND);
       record = [...record.filter((old) => old !== oldest), entry];
     }

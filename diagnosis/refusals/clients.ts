@@ -18,8 +18,8 @@ function dialledAddressOf(refusal: RefusalEntry): string | undefined {
   return !refusal.kind && refusal.port !== undefined ? refusal.host : undefined;
 }
 
-/** Describes the latest failures whose cause has not gone, each as a line and its facts. */
-export function describeClientRefusals(context: CheckContext, { ref, object }: CheckSubject): Phrase[][] {
+/** Lists the failures at a Service, the latest first. */
+export function listClientRefusals(context: CheckContext, { ref, object }: CheckSubject) {
   if (ref.kind !== "Service") return [];
   const { informers } = context;
   const isAtService = (refusal: RefusalEntry): boolean => {
@@ -29,20 +29,23 @@ export function describeClientRefusals(context: CheckContext, { ref, object }: C
       servicesAt(informers, address).some(({ metadata }) => metadata.uid === object.metadata.uid)
     );
   };
-  const latest = informers
+  return informers
     .informer(PODS)
     .list()
     .flatMap(containersOf)
     .flatMap((client) => refusalsSince(context, client).map((refusal) => ({ client, refusal })))
     .filter(({ refusal }) => isAtService(refusal))
     .sort((a, b) => b.refusal.at - a.refusal.at);
+}
 
+/** Describes the latest failures whose cause has not gone, each as a line and its facts. */
+export function describeClientRefusals(context: CheckContext, subject: CheckSubject): Phrase[][] {
   const byCause = new Map<string, Phrase[]>();
-  for (const { client, refusal } of latest.slice(0, MAX_EXAMINED)) {
+  for (const { client, refusal } of listClientRefusals(context, subject).slice(0, MAX_EXAMINED)) {
     const { cause, facts, isOver } = explainRefusal(context, client, refusal);
     const id = causeIdOf([cause], client.pod);
     if (isOver || byCause.has(id)) continue;
-    const name = nameFrom(ref.namespace, client.pod.metadata);
+    const name = nameFrom(subject.ref.namespace, client.pod.metadata);
     byCause.set(id, [say`${describeRepetitions(context, refusal)}, in pod ${name}: ${cause}`, ...facts]);
   }
   return [...byCause.values()].slice(0, MAX_SHOWN);

@@ -43,6 +43,7 @@ import { withReferences } from "./references/index.js";
 import { checkRestarts } from "./restarts.js";
 import { checkRewriteTarget } from "./rewrites.js";
 import { checkServiceNames } from "./service-names.js";
+import { checkWrittenEndpoints } from "../network/written-endpoints.js";
 import { checkAlias, checkGoverningService } from "./services.js";
 import { checkSharedClaims } from "./shared-claims.js";
 import { checkSharedDumps } from "./shared-dumps.js";
@@ -92,7 +93,7 @@ const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: 
     "PersistentVolumeClaim",
     { resource: PERSISTENT_VOLUME_CLAIMS, rules: [checkClaim, checkBoundClaim, checkFormerVolume] },
   ],
-  ["Service", { resource: SERVICES, rules: [checkAlias, checkTargetPorts, checkServedPorts] }],
+  ["Service", { resource: SERVICES, rules: [checkAlias, checkWrittenEndpoints, checkTargetPorts, checkServedPorts] }],
   ["Ingress", { resource: INGRESSES, rules: [checkIngressNginx, checkRewriteTarget, checkProxyRefusals] }],
   ["PodDisruptionBudget", { resource: POD_DISRUPTION_BUDGETS, rules: [checkDisruptionBudget] }],
   ["NetworkPolicy", { resource: NETWORK_POLICIES, rules: [] }],

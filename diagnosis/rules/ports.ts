@@ -17,6 +17,7 @@ import { reachablePorts, retarget } from "../network/endpoints.js";
 import { declaredPorts, selectedPods, selectorOf } from "../objects/services.js";
 import { isMisspelling } from "../objects/similar-names.js";
 import { type CheckSubject, podSpecField, podSpecOf, podsOf, topWorkloadOf } from "../objects/workloads.js";
+import { hasReplacedEndpoints } from "../network/written-endpoints.js";
 import { selectedPodSpecs } from "../references/selectors.js";
 
 const declares = (ports: readonly ContainerPort[], port: string | number, protocol?: string): boolean =>
@@ -216,7 +217,8 @@ export const checkTargetPorts: CheckRule<Service> = (context, service) => {
   const { informers } = context;
   const { ports = [], clusterIP } = service.object.spec;
   const specs = selectedPodSpecs(informers, service.object);
-  if (specs.length === 0) return [];
+  // The port is meant for the addresses that the selector has replaced.
+  if (specs.length === 0 || hasReplacedEndpoints(informers, service.object)) return [];
   const declared = specs.flatMap(declaredPorts);
 
   // An unknown `targetPort` name matters less for a headless Service, whose clients connect to the pods directly. As

@@ -55,6 +55,8 @@ function describeState(kind: Kind, { ref: about, object }: CheckSubject): Phrase
   const isReady =
     about.kind === "Pod" || about.kind === "Node" ? isTrue("Ready") : !phase || phase === "Bound" || phase === "Active";
   if (!isReady) return say`${name} is not ready, and no controller reports a reason`;
+  if (isKind(object, "Node", about.kind) && object.spec?.unschedulable)
+    return say`${name} is ready, but cordoned, so it gets no new pods`;
   if (phase) return say`${name} is ready (${phase})`;
   const describeReadyPods = (count: number, desired: number): Phrase =>
     say`${name} is ready (${count} of ${desired} pods)`;

@@ -13,6 +13,7 @@ import { explainAbsentAddon } from "../built-ins/absent-addons.js";
 import { explainMissingBuiltIn } from "../built-ins/objects.js";
 import { findChains } from "../causes/index.js";
 import { describeClockHint } from "../causes/timers.js";
+import { describeChanges, findLastChanges } from "../changes/index.js";
 import type { CheckContext } from "../context.js";
 import { listWarningsFor, withErasureWarnings } from "../erasures/warnings.js";
 import type { Advice } from "../findings/advice.js";
@@ -24,11 +25,12 @@ import { adviseOnPlaceholders } from "../rules/simulated-images.js";
 import { passGate } from "../storage/gate.js";
 import { describeLeftStorage, summarizeStorage } from "../storage/summary.js";
 import { stateCauses, toReason } from "./causes.js";
+import { describeDrain } from "./drains.js";
 import { collectFindings } from "./findings.js";
 import { isNamesake } from "./idle.js";
 import { describeRealContainers } from "./real-remarks.js";
 import { describeRefusals, describeSetup } from "./remarks.js";
-import { formatAnswer, isUntroubled } from "./text.js";
+import { formatAnswer, isUntroubled, reportsFailure } from "./text.js";
 import type { Explanation, Question } from "./types.js";
 
 export type { Explanation } from "./types.js";
@@ -130,11 +132,20 @@ export async function explain(
   // The cause of a full claim has its usage.
   const storageLines = (storage?.lines ?? []).filter((line) => !causes.some(({ message }) => message.includes(line)));
 
+  const isFailing = reportsFailure(question, { causes, placed });
+  const isInTrouble = stored && (isFailing || refusals.length > 0);
+  const history = isInTrouble ? findLastChanges(context, { kind, subject: stored, chains, isFailing }) : undefined;
+  const [lastChange, ...earlierChanges] = history?.changes ?? [];
+  const changeLines = history ? describeChanges(history, ref.namespace, now) : [];
+
   const text = formatAnswer(question, {
     causes,
     placed,
     clockHint,
+    lastChange: changeLines.at(0),
     remarks: [
+      ...describeDrain(question),
+      ...changeLines.slice(1),
       ...storageLines.map(verbatim),
       ...describeUrls(access, isUntroubled(question, placed)),
       ...describeSetup(question, causes),
@@ -153,6 +164,8 @@ export async function explain(
     ...withoutEmpty({
       causes: causes.map(({ root, ...cause }) => ({ ...cause, ...(root.isFailure && { isFailure: true as const }) })),
     }),
+    ...(lastChange && { lastChange }),
+    ...withoutEmpty({ earlierChanges }),
     reasons: chains.map((chain) => toReason(question, chain)),
     ...withoutEmpty({
       skipped: placed.flatMap(({ role, finding }) => (role === "skipped" ? finding.message : [])),

@@ -15,6 +15,8 @@ export interface Answer {
   readonly causes: readonly StatedCause[];
   readonly placed: readonly PlacedFinding[];
   readonly clockHint: string | undefined;
+  /** It gets the second line. */
+  readonly lastChange: Phrase | undefined;
   /** Single lines about the object's storage, its URLs and its setup. */
   readonly remarks: readonly Phrase[];
   /** Blocks of lines about its pods, which are folded if they differ only in the pod. */
@@ -50,6 +52,16 @@ export function isUntroubled({ kind, chains }: Question, placed: readonly Placed
   if (hasWarning && (kind.kind === "Service" || kind.kind === "Ingress")) return false;
   if (isExplained(kind)) return problems.every(({ severity }) => severity !== "error");
   return !hasRules(kind) || problems.length === 0;
+}
+
+const isFailureFinding = ({ severity, code }: Finding): boolean =>
+  severity === "error" || (severity === "warning" && FAILURE_WARNINGS.includes(code));
+
+/** Whether the answer reports a failure, and not only a wait or a likely mistake. */
+export function reportsFailure(question: Question, { causes, placed }: Pick<Answer, "causes" | "placed">): boolean {
+  if (causes.some(({ root }) => root.isFailure)) return true;
+  if (select(placed, "problem", "verdict").some(isFailureFinding)) return true;
+  return causes.length === 0 && !isUntroubled(question, placed);
 }
 
 /** Prints the parts of one answer. They must be requested in their final order, because each fix is printed only once. */
@@ -114,9 +126,7 @@ function formatTrouble(question: Question, answer: Answer, print: AnswerPrinter)
     return [...problems(), ...state.map(escapeControlCharacters)];
   }
   // A failure matters more than a wait that ends by itself, such as a CronJob's wait for its next run.
-  const hasFailure = select(placed, "problem", "neighbour").some(
-    ({ severity, code }) => severity === "error" || (severity === "warning" && FAILURE_WARNINGS.includes(code)),
-  );
+  const hasFailure = select(placed, "problem", "neighbour").some(isFailureFinding);
   return hasFailure && !causes.some(({ root }) => root.isFailure)
     ? [...problems(), ...print.causes()]
     : [...print.causes(), ...problems().map(indent)];
@@ -131,7 +141,7 @@ export function formatAnswer(question: Question, answer: Answer): string {
   const others = (): string[] => [...print.findings("verdict"), ...formatTrouble(question, answer, print)];
   const trouble = isOwnFirst ? [...others(), ...files()] : [...files(), ...others()];
   const caveats = print.findings("caveat");
-  return [
+  const lines = [
     ...trouble,
     ...(trouble.length > 0 ? caveats.map(indent) : caveats),
     ...answer.remarks.map(formatRemark),
@@ -141,5 +151,6 @@ export function formatAnswer(question: Question, answer: Answer): string {
       "skipped",
     ).map(({ message }) => message),
     ...answer.advice.map(formatRemark),
-  ].join("\n");
+  ];
+  return (answer.lastChange ? lines.toSpliced(1, 0, formatRemark(answer.lastChange)) : lines).join("\n");
 }

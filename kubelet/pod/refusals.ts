@@ -9,6 +9,10 @@ export interface RefusalHistory {
   readonly source: SkipSource;
   /** The time of the latest attempt, in milliseconds. */
   readonly at: number;
+  /** The time of the first of the attempts that have failed in a row. */
+  readonly since: number;
+  /** Whether the same attempt had succeeded before them, in the same run of the container. */
+  readonly hasWorked: boolean;
   /** How often it has failed in a row, in the same run of the container. */
   readonly count: number;
   /** The time between the last two attempts, or 0. */

@@ -3,7 +3,7 @@ import { ChangeEvent } from "../entries/event.js";
 import { StorageError } from "../errors.js";
 import { compareKeys } from "../keys.js";
 import type { LiveView, LogState, RevisionLog } from "../revision-log.js";
-import { FIRST_REVISION, type KeyValue, type StoreEvent } from "../store.js";
+import { type ChangedKey, FIRST_REVISION, type KeyValue, type StoreEvent } from "../store.js";
 
 /** A write and the entry it replaced. The event object is not retained, so that its cached encodings can be freed. */
 interface MemoryChange {
@@ -117,6 +117,15 @@ export class MemoryLog implements RevisionLog {
       if (entry.key.startsWith(prefix)) events.push(new ChangeEvent(type, entry, previous));
     }
     return events;
+  }
+
+  changedKeys(prefix: string, after: number): ChangedKey[] {
+    const changes: ChangedKey[] = [];
+    for (let revision = Math.max(after + 1, this.#start); revision <= this.#revision; revision++) {
+      const { key } = this.#changeAt(revision).entry;
+      if (key.startsWith(prefix)) changes.push({ key, revision });
+    }
+    return changes;
   }
 
   compact(revision: number): void {

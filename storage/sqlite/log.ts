@@ -3,7 +3,7 @@ import { ChangeEvent } from "../entries/event.js";
 import { compareKeys, prefixEnd } from "../keys.js";
 import { MemoryLog } from "../memory/log.js";
 import type { LiveView, LogState, RevisionLog } from "../revision-log.js";
-import { FIRST_REVISION, type KeyValue, type SavedHistory, type StoreEvent } from "../store.js";
+import { type ChangedKey, FIRST_REVISION, type KeyValue, type SavedHistory, type StoreEvent } from "../store.js";
 import type { Database, SqliteStatement } from "./database.js";
 import { type DiskEntries, type DiskRow, RowReader } from "./disk-entries.js";
 import { createPrivate } from "./file.js";
@@ -48,6 +48,8 @@ export class SqliteLog implements RevisionLog {
   readonly #stateAt: SqliteStatement;
   readonly #countAt: SqliteStatement;
   readonly #history: SqliteStatement;
+  /** Prepared on first use, because only the diagnosis needs it. */
+  #changedKeys: SqliteStatement | undefined;
   readonly #sweepReplaced: SqliteStatement;
   readonly #sweepDeleted: SqliteStatement;
   readonly #getMeta: SqliteStatement;
@@ -190,6 +192,16 @@ export class SqliteLog implements RevisionLog {
           : { key, revision: previous, created, bytes: previousBytes, memo: undefined };
       return new ChangeEvent(deleted === 1 ? "delete" : "put", entry, previousEntry);
     });
+  }
+
+  changedKeys(prefix: string, after: number): ChangedKey[] {
+    this.#changedKeys ??= this.#db
+      .prepare(
+        "SELECT revision, key FROM log INDEXED BY log_by_key WHERE key >= ? AND key < ? AND revision > ? ORDER BY revision",
+      )
+      .raw();
+    const rows = this.#changedKeys.all(prefix, prefixEnd(prefix) ?? BEYOND_ALL_KEYS, after) as KeyAtRevisionRow[];
+    return rows.map(([revision, key]) => ({ key, revision }));
   }
 
   compact(revision: number): void {

@@ -123,6 +123,7 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
       for (const [key, decision] of changes) draft.alsoWrite(key, () => decision);
       return { action: "put", encode: () => ({ bytes: "" }) };
     });
+    plane.evidence.checkContext.objectHistory.forget();
     kubelet?.restore(snapshot.checkpoint);
   } finally {
     plane.copies.pendingRestore = undefined;

@@ -20,6 +20,7 @@ const MAX_TEXT_LENGTH = 254;
 /** Enough for the command, the probes and the hooks of the current run and the one before. */
 const MAX_FAILED_RUNS = 12;
 const MAX_PENDING_DENIALS = 256;
+const MAX_SUCCESSES = 32;
 
 const shorten = (attempt: Attempt): Attempt =>
   attempt.kind
@@ -42,16 +43,28 @@ const isAtOtherServer = (a: Attempt, b: Attempt): boolean =>
   a.kind === "command" && b.kind === "command" && a.by?.pod !== b.by?.pod;
 
 const repeat = (old: RefusalEntry, at: number): Partial<RefusalHistory> => ({
+  since: old.since,
   count: old.count + Number(isRetry(old, at)),
   intervalMs: at - old.at || old.intervalMs,
   acceptedElsewhere: old.acceptedElsewhere && "between",
 });
 
+/** A Service that is created again has another address, so a connection is known by the name that was dialled. */
+const goalOf = (attempt: Attempt): string =>
+  attempt.kind ? `${attempt.kind} ${attempt.target}` : `${attempt.name ?? attempt.host ?? ""} ${attempt.port ?? ""}`;
+
+/** The success of a connection to a name includes that of its lookup, and of a DNS query. */
+function goalsReachedBy(attempt: Attempt): string[] {
+  if (attempt.kind) return [goalOf(attempt)];
+  const name = attempt.port === undefined ? attempt.host : attempt.name;
+  return name ? [attempt, { host: name }, {}].map(goalOf) : [goalOf(attempt)];
+}
+
 /** Returns the record after an attempt. A success clears the failures of every source with the same target. */
-function update(c: ContainerRecord, source: SkipSource, attempt: Attempt, at: number): RefusalEntry[] {
+function update(c: ContainerRecord, source: SkipSource, attempt: Attempt, at: number, hasWorked: boolean): RefusalEntry[] {
   const hasFailed = isRefused(attempt);
   const record: RefusalEntry[] = [];
-  let repeats: Partial<RefusalHistory> = { count: 1, intervalMs: 0 };
+  let repeats: Partial<RefusalHistory> = { since: at, count: 1, intervalMs: 0 };
   for (const old of c.refusals ?? []) {
     const isOwn = old.source === source;
     if (!isSameTarget(old, attempt) || (hasFailed && !isOwn)) record.push(old);
@@ -61,7 +74,7 @@ function update(c: ContainerRecord, source: SkipSource, attempt: Attempt, at: nu
   }
   if (!hasFailed) return record;
   const oldest = record.filter(({ kind }) => kind === attempt.kind).at(-MAX_PER_KIND);
-  const refusal = { ...attempt, ...repeats, source, at, config: c.program?.inputs.snapshot.objects } as RefusalEntry;
+  const refusal = { ...attempt, ...repeats, source, at, hasWorked, config: c.program?.inputs.snapshot.objects } as RefusalEntry;
   return [...record.filter((old) => old !== oldest), refusal];
 }
 
@@ -73,6 +86,8 @@ export class RefusalRecorder {
   /** The entries whose target has since accepted an attempt. A loop learns that only when its condition ends. */
   private readonly overcome = new WeakSet<RefusalEntry>();
   private readonly runningCommands = new WeakMap<ContainerRecord, CommandEvent & { readonly kind: "start" }>();
+  /** The latest goals that each container has reached, with the ID of the run that did. */
+  private readonly successes = new WeakMap<ContainerRecord, Map<string, ContainerRecord["id"]>>();
   /** The API server's latest denials by audit ID, until the client reports the response. */
   private readonly denials = new BoundedMap<string, ApiAttempt>(MAX_PENDING_DENIALS);
 
@@ -104,13 +119,21 @@ export class RefusalRecorder {
   }
 
   private recordAttempt(c: ContainerRecord, source: SkipSource, attempt: Attempt): void {
+    if (!isRefused(attempt)) this.rememberSuccess(c, attempt);
     if (!c.refusals && !isRefused(attempt)) return;
     // A probe's own output says which file it lacks.
     if (attempt.kind === "file" && source !== "command") return;
-    const record = update(c, source, shorten(this.complete(c, attempt)), this.now());
+    const shortened = shorten(this.complete(c, attempt));
+    const hasWorked = c.id !== undefined && this.successes.get(c)?.get(goalOf(shortened)) === c.id;
+    const record = update(c, source, shortened, this.now(), hasWorked);
     if (isRefused(attempt)) this.entries.set(attempt, record[record.length - 1]);
     else for (const old of c.refusals ?? []) if (!record.includes(old)) this.overcome.add(old);
     c.refusals = record.length > 0 ? record : undefined;
+  }
+
+  private rememberSuccess(c: ContainerRecord, attempt: Attempt): void {
+    const successes = this.successes.getOrInsertComputed(c, () => new BoundedMap(MAX_SUCCESSES));
+    for (const goal of goalsReachedBy(shorten(attempt))) successes.set(goal, c.id);
   }
 
   /** Adds what the program cannot know. */

@@ -122,6 +122,8 @@ async function exchange(
  */
 export function reportLookup(process: Process, host: string, tried: readonly QueryOutcome[]): void {
   if (tried.some(({ failure }) => !failure)) process.reportAttempt({ host });
+  else if (tried.every(({ name, failure }) => name === host && failure === "NXDOMAIN") && !host.endsWith("."))
+    process.reportAttempt({ host, refusal: { reason: "noName", isUnsearched: true } });
   else if (tried.some(({ failure }) => failure !== "TIMEOUT"))
     process.reportAttempt({ host, refusal: toLookupRefusal(tried.find(({ failure }) => isOutage(failure))?.failure) });
 }
