@@ -7,11 +7,11 @@ import type { ValidatingWebhookConfiguration } from "../../api/kinds/schema/api/
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { NetworkPolicy } from "../../api/kinds/schema/api/networking.v1.js";
 import type { RoleBinding } from "../../api/kinds/schema/api/rbac.v1.js";
-import { NAMESPACES, type PersistentVolumeClaim, type Pod } from "../../client/api.js";
+import { NAMESPACES, NODES, type PersistentVolumeClaim, type Pod } from "../../client/api.js";
 import { refOf } from "../../client/explanations/journal.js";
 import { inEnglish, type NamedObject } from "../../client/explanations/phrase.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
-import { containerStatusesOf, isPodActive } from "../../client/helpers/pod-util.js";
+import { containerStatusesOf, isPodActive, podCondition } from "../../client/helpers/pod-util.js";
 import type { ApiAttempt } from "../../containers/contract/index.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
 import { appliesTo } from "../../server/auth/rbac/resolver.js";
@@ -113,9 +113,18 @@ export class Dependencies {
     }
     if (this.#isNew(`LimitRange/${namespace}`)) this.#addWhere("LimitRange", namespace, () => true);
     for (const pod of pods) {
-      if (pod.spec.nodeName) this.add({ kind: "Node", name: pod.spec.nodeName });
+      // A pod that runs does not depend on the labels of its node. The scheduler's reasons add all nodes.
+      const { nodeName } = pod.spec;
+      if (nodeName && this.#hasLost(nodeName, pod)) this.add({ kind: "Node", name: nodeName });
       for (const refusal of this.#refusalsOf(pod)) this.#addPeer(pod, refusal);
     }
+  }
+
+  /** Whether a node is gone, or has a taint that evicts pods, or the pod has been evicted. */
+  #hasLost(nodeName: string, pod: Pod): boolean {
+    const node = this.past.context.informers.informer(NODES).get("", nodeName);
+    if (!node || podCondition(pod, "DisruptionTarget")) return true;
+    return node.spec?.taints?.some(({ effect }) => effect === "NoExecute") === true;
   }
 
   /** The successes of a new run clear the record, so this includes that of the last exit. */
@@ -141,7 +150,7 @@ export class Dependencies {
     for (const [{ object }] of listPastSlices(this.past, ref)) this.add(refOf("EndpointSlice", object));
     for (const named of versions.flatMap((service) => listNamed("Service", service))) this.add(named);
 
-    const selectors = versions.flatMap((service) => selectorOf(service) ?? []);
+    const selectors = versions.map(selectorOf).filter((selector) => selector !== undefined);
     const isSelected = (kind: string, object: ConventionalObject): boolean =>
       selectors.some((selector) => matchesLabelSet(selector, templateOf(subjectOf(kind, object))?.metadata?.labels));
     for (const kind of TOP_WORKLOADS)

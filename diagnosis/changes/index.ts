@@ -2,7 +2,7 @@
 import type { Kind } from "../../api/kinds/kind.js";
 import { PODS, type Pod } from "../../client/api.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
-import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
+import { containerStatusesOf, isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
 import type { CheckContext } from "../context.js";
 import { type DecisionChain, flattenChain } from "../findings/sentence.js";
@@ -26,7 +26,7 @@ interface FailingSubject {
   readonly kind: Kind;
   readonly subject: CheckSubject;
   readonly chains: readonly DecisionChain[];
-  /** False if the answer only lists refused operations. */
+  /** False if the object is ready, and only requests of it or to it fail. */
   readonly isFailing: boolean;
 }
 
@@ -66,7 +66,9 @@ function dateStatus(past: ClusterPast, { kind, subject }: FailingSubject): Dated
 function dateRequests(past: ClusterPast, pods: readonly Pod[]): DatedFailure | undefined {
   const judge = judgeOperations(past.context);
   const pod = pods.find((each) => isPodReady(each) && judge(each));
-  if (!pod) return undefined;
+  // What the earlier runs of a container have achieved is not known.
+  if (!pod || (!judge(pod)?.hasWorked && containerStatusesOf(pod).some(({ restartCount }) => restartCount > 0)))
+    return undefined;
   const { ref } = topWorkloadOf(past.context.informers, pod);
   const kind = past.findKind(ref.kind);
   const lapse = kind && findWorkloadLapse(past, kind, ref, judge);
@@ -92,9 +94,7 @@ function dateFailure(past: ClusterPast, failing: FailingSubject): DatedFailure |
   const { kind, subject, isFailing } = failing;
   const own = kind.schema.builtIn && WORKLOADS.has(subject.ref.kind) ? podsOf(context.informers, subject) : undefined;
   const clients = (): Pod[] => listClientRefusals(context, subject).map(({ client }) => client.pod);
-  // What is wrong with a pod's siblings is not its failure.
-  const isSpared = subject.ref.kind === "Pod" && own?.every(isPodReady) && failing.chains.some(({ by }) => by === "network");
-  const status = isFailing && !isSpared ? dateStatus(past, failing) : undefined;
+  const status = isFailing ? dateStatus(past, failing) : undefined;
   return status ?? dateRequests(past, own ?? clients()) ?? dateConnections(past, failing);
 }
 

@@ -1,6 +1,7 @@
 /** Finds the moment at which an object that had worked began to fail. */
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import type { Kind } from "../../api/kinds/kind.js";
+import type { Ingress } from "../../api/kinds/schema/api/networking.v1.js";
 import type { Job } from "../../client/api.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { conditionsOf, timeOf } from "../objects/fields.js";
@@ -24,7 +25,7 @@ export interface Lapse {
 
 /** A pod that was replaced before it became ready has not failed, unless it had this long. */
 const START_MS = 10_000;
-export const ROUTE_KINDS: ReadonlySet<string> = new Set(["Ingress", "HTTPRoute"]);
+const ROUTE_KINDS: ReadonlySet<string> = new Set(["Ingress", "HTTPRoute"]);
 
 export function toLapse(working: RevisionSet): Lapse | undefined {
   const last = working.at(-1);
@@ -33,7 +34,8 @@ export function toLapse(working: RevisionSet): Lapse | undefined {
 }
 
 /** Returns when a pod began to fail for good. */
-function findOnset({ context }: ClusterPast, { versions, failing, working }: PastPod, after: number): number[] {
+function findOnset({ context }: ClusterPast, pod: PastPod, after: number): number[] {
+  const { versions, failing, working, refusedAt } = pod;
   const last = failing.at(-1);
   if (!last || last.to < after || working.some(({ from }) => from >= last.to)) return [];
   const { objectHistory } = context;
@@ -41,7 +43,7 @@ function findOnset({ context }: ClusterPast, { versions, failing, working }: Pas
     last.to === NOW ||
     versions.some(({ from, object }) => from >= last.from && from < last.to && showsFailure(object)) ||
     objectHistory.timeOf(last.to) - objectHistory.timeOf(last.from) >= START_MS;
-  return hasFailed ? [Math.max(last.from, after)] : [];
+  return hasFailed ? [Math.max(last.from, after, refusedAt)] : [];
 }
 
 function findReadySpans({ context }: ClusterPast, kind: Kind, lifeline: Lifeline): RevisionSet {
@@ -84,11 +86,14 @@ function findJobLapse(lifelines: readonly Lifeline<Job>[]): Lapse | undefined {
   return { firstWorked: completed[0][0].from, recoveredAt: last[0].from, workedUntil: failedAt, failedAt };
 }
 
+const hasAddress = (ingress: object): boolean => Boolean((ingress as Ingress).status?.loadBalancer?.ingress?.length);
+
 /** Returns when an object that has no pods of its own has worked. */
 export function findSpans(past: ClusterPast, kind: Kind, ref: NamedObject): RevisionSet {
   const lifeline = past.lifeline(kind, ref.namespace, ref.name);
-  if (ROUTE_KINDS.has(ref.kind)) return findBackendSpans(past, ref.kind, lifeline);
-  return kind.schema.builtIn && ref.kind === "Service" ? findServiceSpans(past, ref) : findReadySpans(past, kind, lifeline);
+  const ready = ref.kind === "Ingress" ? spansWhere(lifeline, hasAddress) : findReadySpans(past, kind, lifeline);
+  if (ROUTE_KINDS.has(ref.kind)) return intersect(ready, findBackendSpans(past, ref.kind, lifeline));
+  return kind.schema.builtIn && ref.kind === "Service" ? intersect(ready, findServiceSpans(past, ref)) : ready;
 }
 
 export function findLapse(past: ClusterPast, kind: Kind, ref: NamedObject): Lapse | undefined {

@@ -15,6 +15,8 @@ export interface PastPod {
   readonly working: RevisionSet;
   /** When it was meant to work, but did not. */
   readonly failing: RevisionSet;
+  /** When its requests began to fail, or 0. */
+  readonly refusedAt: number;
 }
 
 /** Says what keeps failing in a pod, if the answer is about the failures of ready pods. */
@@ -50,9 +52,10 @@ function judgePod(past: ClusterPast, versions: Lifeline<Pod>, judge: OperationJu
   const end = active.at(-1)?.to ?? NOW;
   const ready = findWorkingSpans(versions, end === NOW ? context.now() : context.objectHistory.timeOf(end));
   const failure = judge?.(latest);
-  const refused = failure ? [{ from: failure.hasWorked ? momentOf(past, failure.since) : 0, to: NOW }] : [];
+  const refusedAt = failure ? momentOf(past, failure.since) : 0;
+  const refused = failure ? [{ from: failure.hasWorked ? refusedAt : 0, to: NOW }] : [];
   const working = subtract(ready, refused);
-  return { versions, latest, working, failing: subtract(active, working) };
+  return { versions, latest, working, failing: subtract(active, working), refusedAt };
 }
 
 /** The pods of a StatefulSet have the names of their predecessors. */

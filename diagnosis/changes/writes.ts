@@ -55,7 +55,7 @@ function isReaction(kind: string, before: ConventionalObject, after: Conventiona
   if (fields.some(({ field }) => field === "spec.replicas")) return isDerived(kind, after) && COMPONENTS.has(manager);
   if (manager) return COMPONENTS.has(manager);
   // A binding has no manager.
-  if (kind === "Pod" && before.spec?.nodeName !== after.spec?.nodeName) return true;
+  if (kind === "Pod" && fields.some(({ field }) => field === "spec.nodeName")) return true;
   const formerOwners = listOwnersOfDifference(after, before);
   return formerOwners.length > 0 ? formerOwners.every((owner) => COMPONENTS.has(owner)) : isDerived(kind, after);
 }

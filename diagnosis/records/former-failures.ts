@@ -5,12 +5,14 @@ import { CHANGES_ONLY, type Informers } from "../../client/index.js";
 import { toRunningController } from "../../client/workqueue/work-queue.js";
 import type { ContainerAccess } from "../../kubelet/containers/container-access.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
+import { isRepeating } from "./attempts.js";
 
 export type FailingOperation = Pick<RefusalEntry, "since" | "hasWorked">;
 
 interface FormerFailureDeps extends Pick<ContainerAccess, "refusals"> {
   readonly informers: Informers;
   readonly formerFailures: Map<string, FailingOperation>;
+  now(): number;
 }
 
 /** Lists what the commands of a pod were refused, and have not achieved since. Scripts look for files all the time. */
@@ -31,12 +33,15 @@ export const rememberFormerFailures = (deps: FormerFailureDeps): Controller => (
     // Restoring a snapshot may have brought the pods back.
     deps.formerFailures.clear();
     const remember = (pod: Pod): void => {
-      const failure = firstFailureOf(listFailedOperations(deps, pod));
+      const failure = firstFailureOf(listFailedOperations(deps, pod).filter((entry) => isRepeating(deps, entry, 1)));
       if (failure) deps.formerFailures.set(pod.metadata.uid ?? "", failure);
     };
     const update = (pod: Pod, old: Pod): void => {
       if (pod.metadata.deletionTimestamp && !old.metadata.deletionTimestamp) remember(pod);
     };
-    return toRunningController(deps.informers.informer(PODS).handle({ update }, CHANGES_ONLY));
+    const onDelete = (pod: Pod): void => {
+      if (!deps.formerFailures.has(pod.metadata.uid ?? "")) remember(pod);
+    };
+    return toRunningController(deps.informers.informer(PODS).handle({ update, delete: onDelete }, CHANGES_ONLY));
   },
 });

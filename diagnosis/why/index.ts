@@ -30,7 +30,7 @@ import { collectFindings } from "./findings.js";
 import { isNamesake } from "./idle.js";
 import { describeRealContainers } from "./real-remarks.js";
 import { describeRefusals, describeSetup } from "./remarks.js";
-import { formatAnswer, isUntroubled, reportsFailure } from "./text.js";
+import { classifyTrouble, formatAnswer, isUntroubled } from "./text.js";
 import type { Explanation, Question } from "./types.js";
 
 export type { Explanation } from "./types.js";
@@ -132,8 +132,9 @@ export async function explain(
   // The cause of a full claim has its usage.
   const storageLines = (storage?.lines ?? []).filter((line) => !causes.some(({ message }) => message.includes(line)));
 
-  const isFailing = reportsFailure(question, { causes, placed });
-  const isInTrouble = stored && (isFailing || refusals.length > 0);
+  const trouble = classifyTrouble(question, { causes, placed });
+  const isFailing = trouble === "failure";
+  const isInTrouble = stored && (trouble || refusals.length > 0);
   const history = isInTrouble ? findLastChanges(context, { kind, subject: stored, chains, isFailing }) : undefined;
   const [lastChange, ...earlierChanges] = history?.changes ?? [];
   const changeLines = history ? describeChanges(history, ref.namespace, now) : [];

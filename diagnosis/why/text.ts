@@ -57,11 +57,17 @@ export function isUntroubled({ kind, chains }: Question, placed: readonly Placed
 const isFailureFinding = ({ severity, code }: Finding): boolean =>
   severity === "error" || (severity === "warning" && FAILURE_WARNINGS.includes(code));
 
-/** Whether the answer reports a failure, and not only a wait or a likely mistake. */
-export function reportsFailure(question: Question, { causes, placed }: Pick<Answer, "causes" | "placed">): boolean {
-  if (causes.some(({ root }) => root.isFailure)) return true;
-  if (select(placed, "problem", "verdict").some(isFailureFinding)) return true;
-  return causes.length === 0 && !isUntroubled(question, placed);
+/** Tells whether the object itself fails, or only requests of it or to it. A wait or a likely mistake is neither. */
+export function classifyTrouble(
+  question: Question,
+  { causes, placed }: Pick<Answer, "causes" | "placed">,
+): "failure" | "requests" | undefined {
+  const failures = causes.filter(({ root }) => root.isFailure);
+  const others = placed.filter(({ finding }) => finding.code !== "Refused");
+  if (failures.some(({ root }) => root.reason.by !== "network")) return "failure";
+  if (select(others, "problem", "verdict").some(isFailureFinding)) return "failure";
+  if (causes.length === 0 && !isUntroubled(question, others)) return "failure";
+  return failures.length > 0 || others.length < placed.length ? "requests" : undefined;
 }
 
 /** Prints the parts of one answer. They must be requested in their final order, because each fix is printed only once. */

@@ -49,15 +49,11 @@ const repeat = (old: RefusalEntry, at: number): Partial<RefusalHistory> => ({
   acceptedElsewhere: old.acceptedElsewhere && "between",
 });
 
-/** A Service that is created again has another address, so a connection is known by the name that was dialled. */
-const goalOf = (attempt: Attempt): string =>
-  attempt.kind ? `${attempt.kind} ${attempt.target}` : `${attempt.name ?? attempt.host ?? ""} ${attempt.port ?? ""}`;
-
-/** The success of a connection to a name includes that of its lookup, and of a DNS query. */
-function goalsReachedBy(attempt: Attempt): string[] {
-  if (attempt.kind) return [goalOf(attempt)];
-  const name = attempt.port === undefined ? attempt.host : attempt.name;
-  return name ? [attempt, { host: name }, {}].map(goalOf) : [goalOf(attempt)];
+/** A connection is also known by the name that was dialled, because a Service that is created again has another address. */
+function goalsOf(attempt: Attempt): string[] {
+  if (attempt.kind) return [`${attempt.kind} ${attempt.target}`];
+  const { host, name, port } = attempt;
+  return name ? [`${host} ${port}`, `${name} ${port}`] : [`${host} ${port}`];
 }
 
 /** Returns the record after an attempt. A success clears the failures of every source with the same target. */
@@ -124,7 +120,7 @@ export class RefusalRecorder {
     // A probe's own output says which file it lacks.
     if (attempt.kind === "file" && source !== "command") return;
     const shortened = shorten(this.complete(c, attempt));
-    const hasWorked = c.id !== undefined && this.successes.get(c)?.get(goalOf(shortened)) === c.id;
+    const hasWorked = c.id !== undefined && goalsOf(shortened).some((goal) => this.successes.get(c)?.get(goal) === c.id);
     const record = update(c, source, shortened, this.now(), hasWorked);
     if (isRefused(attempt)) this.entries.set(attempt, record[record.length - 1]);
     else for (const old of c.refusals ?? []) if (!record.includes(old)) this.overcome.add(old);
@@ -133,7 +129,7 @@ export class RefusalRecorder {
 
   private rememberSuccess(c: ContainerRecord, attempt: Attempt): void {
     const successes = this.successes.getOrInsertComputed(c, () => new BoundedMap(MAX_SUCCESSES));
-    for (const goal of goalsReachedBy(shorten(attempt))) successes.set(goal, c.id);
+    for (const goal of goalsOf(shorten(attempt))) successes.set(goal, c.id);
   }
 
   /** Adds what the program cannot know. */

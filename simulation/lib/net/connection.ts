@@ -69,7 +69,7 @@ export async function openConnection(
 ): Promise<Duplex> {
   try {
     const connection = await connectProcess(process, address, port);
-    process.reportAttempt({ host: address, port });
+    process.reportAttempt({ host: address, port, name: resolvedNameOf(process, address) });
     process.trace?.onConnected(connection, port);
     return connection;
   } catch (error) {
