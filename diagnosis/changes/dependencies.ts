@@ -20,6 +20,7 @@ import type { DecisionChain } from "../findings/sentence.js";
 import { podAt, selectorOf } from "../objects/services.js";
 import { findWorkload, subjectOf, templateOf, topOf, WORKLOADS } from "../objects/workloads.js";
 import { podReferences } from "../references/table.js";
+import { hasRules } from "../rules/index.js";
 import { type ClusterPast, type Lifeline, objectsSince } from "./past.js";
 import { listPastPods } from "./pods.js";
 import { listNamed, listPastEndpoints, listPastSlices } from "./services.js";
@@ -46,9 +47,11 @@ export class Dependencies {
     if (!kind || !this.#isNew(`${kind.group}/${keyOfObject(ref)}`)) return;
     const lifeline = this.past.lifeline(kind, ref.namespace, ref.name);
     this.found.set(lifeline, kind);
+    // A custom kind may have the name of one whose fields are known.
+    if (!kind.schema.builtIn && !hasRules(kind)) return;
     const versions = objectsSince(lifeline, this.since);
-    if (kind.schema.builtIn && WORKLOADS.has(ref.kind)) this.#addWorkload(ref, versions);
-    else if (kind.schema.builtIn && ref.kind === "Service") this.#addBackends(ref, versions as Service[]);
+    if (WORKLOADS.has(ref.kind)) this.#addWorkload(ref, versions);
+    else if (ref.kind === "Service") this.#addBackends(ref, versions as Service[]);
     else if (ref.kind === "PersistentVolumeClaim") for (const claim of versions) this.#addStorage(claim);
     else for (const named of versions.flatMap((object) => listNamed(ref.kind, object))) this.add(named);
   }

@@ -23,15 +23,18 @@ const PLAIN_FIELDS = [
   /\.(selector|nodeSelector|matchLabels|labels|limits|requests|hard)(\.|$)/,
   /\.(configMap|configMapRef|secretRef|service|port|roleRef)\.name$/,
   /\.(configMapKeyRef|secretKeyRef)\.(name|key)$/,
-  /\.(verbs|resources|apiGroups|policyTypes)(\[\d+\])?$/,
+  /\.(verbs|resources|apiGroups|policyTypes)$/,
 ];
-const DATA_FIELD = /^(data|binaryData|stringData)\b/;
+/** The keys of these maps are the user's, and may look like a plain field. */
+const FREE_FORM_FIELD = /(^|\.)(data|binaryData|annotations|parameters|volumeAttributes|options)(\.|$)/;
+const ITEM_NAME = /\[[^\]]*\]/g;
 const MAX_VALUE_LENGTH = 80;
 
 function formatValue(field: string, value: unknown): string | undefined {
-  if (DATA_FIELD.test(field)) return undefined;
+  const path = field.replace(ITEM_NAME, "");
+  if (FREE_FORM_FIELD.test(path) || path.endsWith(".value")) return undefined;
   if (typeof value === "number" || typeof value === "boolean") return String(value);
-  if (!PLAIN_FIELDS.some((pattern) => pattern.test(field))) return undefined;
+  if (!PLAIN_FIELDS.some((pattern) => pattern.test(path))) return undefined;
   if (typeof value === "string") return value.length <= MAX_VALUE_LENGTH ? value : undefined;
   if (!isObject(value) && !Array.isArray(value)) return undefined;
   const entries = Object.entries(value);

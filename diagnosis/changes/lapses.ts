@@ -6,6 +6,7 @@ import type { Job } from "../../client/api.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { conditionsOf, timeOf } from "../objects/fields.js";
 import { WORKLOADS } from "../objects/workloads.js";
+import { hasRules } from "../rules/index.js";
 import { type ClusterPast, type Lifeline, spansWhere } from "./past.js";
 import { judgePods, listPastChildren, listPastPods, type OperationJudge, type PastPod } from "./pods.js";
 import { showsFailure } from "./runs.js";
@@ -48,7 +49,7 @@ function findOnset({ context }: ClusterPast, pod: PastPod, after: number): numbe
 
 function findReadySpans({ context }: ClusterPast, kind: Kind, lifeline: Lifeline): RevisionSet {
   const isReady = (object: ConventionalObject): boolean =>
-    !object.metadata.deletionTimestamp && !Reflect.get(object.spec ?? {}, "unschedulable") && context.hadReadyStatus(kind, object);
+    !object.metadata.deletionTimestamp && !Object(object.spec).unschedulable && context.hadReadyStatus(kind, object);
   return spansWhere(lifeline, isReady);
 }
 
@@ -91,9 +92,10 @@ const hasAddress = (ingress: object): boolean => Boolean((ingress as Ingress).st
 /** Returns when an object that has no pods of its own has worked. */
 export function findSpans(past: ClusterPast, kind: Kind, ref: NamedObject): RevisionSet {
   const lifeline = past.lifeline(kind, ref.namespace, ref.name);
+  if (!hasRules(kind)) return findReadySpans(past, kind, lifeline);
   const ready = ref.kind === "Ingress" ? spansWhere(lifeline, hasAddress) : findReadySpans(past, kind, lifeline);
   if (ROUTE_KINDS.has(ref.kind)) return intersect(ready, findBackendSpans(past, ref.kind, lifeline));
-  return kind.schema.builtIn && ref.kind === "Service" ? intersect(ready, findServiceSpans(past, ref)) : ready;
+  return ref.kind === "Service" ? intersect(ready, findServiceSpans(past, ref)) : ready;
 }
 
 export function findLapse(past: ClusterPast, kind: Kind, ref: NamedObject): Lapse | undefined {

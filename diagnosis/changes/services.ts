@@ -1,11 +1,9 @@
 /** Decides when a Service, or the backends of an Ingress or a route, have worked. */
-import { sameJson } from "../../api/kinds/go-fmt.js";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import type { ServiceBackendPort } from "../../api/kinds/schema/api/networking.v1.js";
 import type { Pod } from "../../client/api.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
-import { isPodActive } from "../../client/helpers/pod-util.js";
 import { SERVICE_NAME_LABEL } from "../../controllers/endpointslice/slices.js";
 import { isClosed } from "../evidence/sockets.js";
 import { declaredPorts } from "../objects/services.js";
@@ -14,7 +12,7 @@ import type { NameReference } from "../references/reference.js";
 import { referencesOf } from "../references/table.js";
 import type { ClusterPast, Lifeline } from "./past.js";
 import { isNamedAfter, judgePods, type PastPod } from "./pods.js";
-import { intersect, type RevisionSet, type RevisionSpan, unite } from "./spans.js";
+import { intersect, NOW, type RevisionSet, type RevisionSpan, unite } from "./spans.js";
 
 /** Tools name the slices that they write after their Service, as the controllers do. */
 export const listPastSlices = (past: ClusterPast, { namespace, name }: NamedObject): Lifeline<EndpointSlice>[] =>
@@ -31,14 +29,12 @@ export function listPastEndpoints(past: ClusterPast, service: NamedObject): Life
   return past.lifelines<Pod>("Pod", service.namespace, (name) => names.has(name));
 }
 
-const programsOf = ({ spec }: Pod) => spec.containers.map(({ image, command, args }) => [image, command, args]);
+const programsOf = ({ spec }: Pod): string =>
+  JSON.stringify(spec.containers.map(({ image, command, args }) => [image, command, args]));
 
-/** The sockets of a deleted pod are not known. A running pod with the same programs stands in, or else its declared ports. */
-function servesPort({ context }: ClusterPast, pod: Pod, port: number, pods: readonly PastPod[]): boolean {
-  const socketsOf = ({ metadata }: Pod) => context.findListeners(metadata.uid ?? "", port);
-  const isAlike = ({ latest }: PastPod): boolean =>
-    isPodActive(latest) && Boolean(socketsOf(latest)?.length) && sameJson(programsOf(latest), programsOf(pod));
-  const sockets = socketsOf(socketsOf(pod)?.length ? pod : (pods.find(isAlike)?.latest ?? pod));
+/** `running` has the same programs as the pod. Without its sockets, only the declared ports are known. */
+function servesPort({ context }: ClusterPast, pod: Pod, running: Pod | undefined, port: number): boolean {
+  const sockets = running && context.findListeners(running.metadata.uid ?? "", port);
   if (sockets?.length) return !isClosed(port, sockets);
   const declared = declaredPorts(pod.spec);
   return declared.length === 0 || declared.some(({ containerPort }) => containerPort === port);
@@ -48,8 +44,17 @@ function servesPort({ context }: ClusterPast, pod: Pod, port: number, pods: read
 function findServedPorts(past: ClusterPast, service: NamedObject): Map<string, RevisionSet> {
   const pods = judgePods(past, listPastEndpoints(past, service));
   const byUid = new Map(pods.map((pod) => [pod.latest.metadata.uid, pod]));
-  const served = new Map<string, RevisionSpan[]>();
+  const running = pods.filter(({ working }) => working.at(-1)?.to === NOW).map(({ latest }) => latest);
+  const runningByPrograms = new Map(running.map((pod) => [programsOf(pod), pod]));
   const verdicts = new Map<string, boolean>();
+  // The sockets of a deleted pod are not known, so one that runs the same programs stands in.
+  const isServing = ({ latest, working }: PastPod, port: number): boolean =>
+    verdicts.getOrInsertComputed(`${latest.metadata.uid}:${port}`, () => {
+      const example = working.at(-1)?.to === NOW ? latest : runningByPrograms.get(programsOf(latest));
+      return servesPort(past, latest, example, port);
+    });
+
+  const served = new Map<string, RevisionSpan[]>();
   for (const version of listPastSlices(past, service).flat()) {
     const ready = (version.object.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
     for (const { name = "", port = 0 } of version.object.ports ?? []) {
@@ -57,8 +62,7 @@ function findServedPorts(past: ClusterPast, service: NamedObject): Map<string, R
         const pod = byUid.get(targetRef?.uid);
         // Nothing is known against an address that was written by hand.
         if (!pod) return version;
-        const key = `${targetRef?.uid}:${port}`;
-        return verdicts.getOrInsertComputed(key, () => servesPort(past, pod.latest, port, pods)) ? pod.working : [];
+        return isServing(pod, port) ? pod.working : [];
       });
       served.getOrInsert(name, []).push(...intersect([version], unite(spans)));
     }

@@ -190,7 +190,7 @@ describe("the last change before a failure", () => {
 
   it("is in the error of a failed wait", async () => {
     const cluster = await play(await start(), [server()], [BAD_IMAGE]);
-    await expect(cluster.wait("deployment/shop", "ready", { timeout: 5 * SECOND })).rejects.toThrow(
+    await expect(cluster.wait("deployment/shop", "ready", { timeoutMs: 5 * SECOND })).rejects.toThrow(
       "last change before the failure: deployment/shop",
     );
   });

@@ -11,6 +11,24 @@ export function storeContract(name: string, open: () => Store): void {
     });
     afterEach(() => store.close());
 
+    describe("past writes", () => {
+      it("lists those under a prefix after a revision, and reads each with the value that it has replaced", async () => {
+        await put(store, "/a/2", "one");
+        await put(store, "/b/1", "other");
+        await put(store, "/a/2", "two");
+        await put(store, "/a/1", "three");
+        expect(store.listChanges?.("/a/", 2)).toEqual([
+          { key: "/a/2", revision: 4 },
+          { key: "/a/1", revision: 5 },
+        ]);
+        const { previous, entry } = store.readChange?.(4) ?? {};
+        expect({ before: String(previous?.bytes), after: String(entry?.bytes) }).toEqual({ before: "one", after: "two" });
+
+        await store.compact(4);
+        expect(() => store.listChanges?.("/a/", 2)).toThrow(CompactedError);
+      });
+    });
+
     describe("write", () => {
       it("starts empty at revision 1", () => {
         expect([
