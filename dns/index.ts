@@ -195,6 +195,7 @@ async function startResponder(options: DnsOptions, cleanups: DnsCleanups): Promi
     (await import("./pod-server.js")).createPodServer(pod, {
       ...serverContext,
       clusterZone: syncedZone(),
+      domain: options.domain ?? DEFAULT_CLUSTER_DOMAIN,
       resolve: (request) => mapAnswer(ask(request), (answer) => forPods(answer, request.name)),
     });
   return {

@@ -3,10 +3,12 @@
  * no sockets or files on the host.
  */
 
+import { parseIPSloppy } from "../api/machinery/ip.js";
 import type { CorefileDirective } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
 import { isInZone, normalizeZone } from "./corefile/zones.js";
 import { createMetrics } from "./metrics.js";
+import { isClusterName, isOutsideCluster, UNKNOWN_NAME } from "./outside-servers.js";
 import {
   type DnsHandler,
   mapAnswer,
@@ -37,6 +39,8 @@ export interface PodDnsOptions {
   readonly corefile: string;
   /** The container's `/etc/hosts`. */
   readonly hosts: string;
+  /** Those of the container's `/etc/resolv.conf`. */
+  readonly nameServers: readonly string[];
   /** The container's environment variables, which replace `{$NAME}` in the Corefile. */
   readonly env: Readonly<Record<string, string>>;
   readonly print: Print;
@@ -45,6 +49,7 @@ export interface PodDnsOptions {
 /** The parts of the cluster's DNS that a pod's server uses. */
 export type PodDnsContext = Omit<SetupContext, "block" | "resolve" | "print" | "metrics" | "podsMode"> & {
   readonly resolve: DnsHandler;
+  readonly domain: string;
 };
 
 /** The HTTP endpoint that each of these plugins serves. */
@@ -65,17 +70,26 @@ function pageFor(directive: CorefileDirective, metrics: SetupContext["metrics"])
   return { port: portOf(directive, page.defaultPort), path: page.path, text };
 }
 
+/** Whether a `forward` directive has only servers that lack the cluster's names. */
+function leavesCluster({ args: [, ...targets] }: CorefileDirective, nameServers: readonly string[]): boolean {
+  const addresses = targets.flatMap((target) =>
+    target === "/etc/resolv.conf" ? nameServers : target.replace(/^\w+:\/\//, "").replace(/^([\d.]+):\d+$/, "$1"),
+  );
+  return addresses.length > 0 && addresses.every((address) => parseIPSloppy(address) && isOutsideCluster(address));
+}
+
 /** A `forward` plugin that queries the cluster's DNS instead of a real upstream server. */
 const forwarding =
-  (resolve: DnsHandler): PluginSetup =>
-  (_directive, _context, directives) => {
-    const zones = directives.map(({ args: [from = "."] }) => normalizeZone(from));
-    const serve: DnsHandler = (request) => mapAnswer(resolve(request), preventCaching);
-    return {
-      name: "forward",
-      serve: (request, next) => (zones.some((zone) => isInZone(request.name, zone)) ? serve(request) : next(request)),
-    };
-  };
+  ({ resolve, domain }: PodDnsContext, nameServers: readonly string[]): PluginSetup =>
+  (_directive, _context, directives) => ({
+    name: "forward",
+    serve(request, next) {
+      const directive = directives.find(({ args: [from = "."] }) => isInZone(request.name, normalizeZone(from)));
+      if (!directive) return next(request);
+      const isUnknown = isClusterName(request.name, domain) && leavesCluster(directive, nameServers);
+      return mapAnswer(isUnknown ? UNKNOWN_NAME : resolve(request), preventCaching);
+    },
+  });
 
 /** Creates the DNS server for a CoreDNS pod. Throws CorefileError if its Corefile is invalid. */
 export async function createPodServer(options: PodDnsOptions, context: PodDnsContext): Promise<PodDnsServer> {
@@ -87,7 +101,7 @@ export async function createPodServer(options: PodDnsOptions, context: PodDnsCon
     ...PLUGINS,
     ...NOOP_PLUGINS,
     hosts: async () => hostsSetupFromText(options.hosts),
-    forward: async () => forwarding(context.resolve),
+    forward: async () => forwarding(context, options.nameServers),
   };
   const setupContext = {
     ...context,

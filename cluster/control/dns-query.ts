@@ -200,7 +200,12 @@ export async function runDnsQuery(
   const { name, type } = parseQuestion(query);
   const [namespace, pod] = (query.get("from") || "default").split("/");
   const source = pod ? await client.resource(PODS).get(namespace, pod) : undefined;
-  const resolverConfig = podResolverConfig(namespace, domain, source?.spec as PodDns | undefined);
+  const podDns = source?.spec as PodDns | undefined;
+  const byPolicy = podResolverConfig(namespace, domain, podDns);
+  const [ownServer] = podDns?.dnsPolicy === "None" ? (podDns.dnsConfig?.nameservers ?? []) : [];
+  const namesClusterDns =
+    ownServer !== undefined && ownServer === dns.zone.service("kube-system", "kube-dns")?.addresses[0]?.text;
+  const resolverConfig = { ...byPolicy, cluster: byPolicy.cluster || namesClusterDns };
   const unanswered = {
     from: { namespace, pod, ...resolverConfig },
     tried: [],
@@ -215,7 +220,10 @@ export async function runDnsQuery(
     warnings: [],
   };
   if (!resolverConfig.cluster)
-    return { ...unanswered, rule: "this pod uses its node's resolver (dnsPolicy), not the cluster DNS" };
+    return {
+      ...unanswered,
+      rule: "this pod asks its node's resolver or its own name server (dnsPolicy), not the cluster DNS",
+    };
 
   const blockedBy = source && explainBlock(plane, source);
   const tryName = createQuerier(plane, dns, type, blockedBy);

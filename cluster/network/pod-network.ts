@@ -7,7 +7,8 @@ import type { Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/explanations/journal.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import type { PathFaults } from "../../containers/contract/index.js";
-import { ServiceProxy } from "../../kubelet/kube-proxy/index.js";
+import { denyClusterName, isOutsideCluster } from "../../dns/outside-servers.js";
+import { ServiceProxy, servicesAt } from "../../kubelet/kube-proxy/index.js";
 import { createProxyPorts, isProxyPort } from "../../kubelet/kube-proxy/server.js";
 import { type AddressIndex, createAddressIndex } from "../../kubelet/network/address-owners.js";
 import { createPolicies, type Policies } from "../../kubelet/network/policies/index.js";
@@ -37,6 +38,7 @@ interface NetworkOptions {
   podAtAddress(address: string): { readonly namespace: string; readonly name: string } | undefined;
   /** The cluster DNS address for pods. */
   readonly dnsAddress: string;
+  readonly clusterDomain: string;
   queryDns(message: Uint8Array): Promise<Uint8Array | undefined>;
 }
 
@@ -96,6 +98,7 @@ const listensAt = (listener: InProcessListener, address: string, port: number): 
 export function createNetwork({
   informers,
   dnsAddress,
+  clusterDomain,
   queryDns,
   apiListener: api,
   podAtAddress,
@@ -130,11 +133,16 @@ export function createNetwork({
     const hasUserEndpoint = typeof plan === "object" && plan.endpoints.some(({ address }) => isUserPod(address));
     return hasUserEndpoint ? plan : { endpoints: [NAME_SERVER] };
   };
-  const ask: ContainersOptions["ask"] = async (message, from, onDenied) =>
-    !faults.drops(from, NAME_SERVER.address) &&
-    getComponents().policies.allows(from, NAME_SERVER, "UDP", undefined, onDenied)
-      ? queryDns(message)
-      : undefined;
+  /** Any private server that the cluster lacks is assumed to pass queries on to the cluster's DNS, as a cache does. */
+  const ask: ContainersOptions["ask"] = async (message, from, onDenied, server) => {
+    // Such a Service has no port for DNS.
+    if (server !== undefined && servicesAt(informers(), server).length > 0) return undefined;
+    const isOutside = server !== undefined && isOutsideCluster(server);
+    const to = isOutside ? { address: server, port: NAME_SERVER.port } : NAME_SERVER;
+    if (faults.drops(from, to.address) || !getComponents().policies.allows(from, to, "UDP", undefined, onDenied))
+      return undefined;
+    return (isOutside && denyClusterName(message, clusterDomain)) || queryDns(message);
+  };
   const allows: Policies["allows"] = (...args) => getComponents().policies.allows(...args);
   return {
     routing: {

@@ -326,6 +326,7 @@ export function createSimulatedPods({
     apiListener,
     podAtAddress: (address) => kubelet.containerAccess.podAt(address),
     dnsAddress: nameServer,
+    clusterDomain,
     queryDns: async (message) => dns()?.podExchange(Buffer.from(message), "tcp", PEER),
   });
   const workRegistry = new WorkRegistry(activity, options.inheritedBudgets);

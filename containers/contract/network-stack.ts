@@ -27,6 +27,8 @@ interface PodNamesOptions {
   readonly corefile: string;
   /** The container's `/etc/hosts`. */
   readonly hosts: string;
+  /** Those of the container's `/etc/resolv.conf`. */
+  readonly nameServers: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /** Receives each line of the server's log. */
   print(line: string): void;
@@ -37,10 +39,16 @@ export interface NetworkStack {
   readonly address: string;
   /** Interfaces that programs of this container have added, by name. */
   readonly links: Map<string, NetworkLink>;
-  /** Sends a DNS message to the pod's name server. Resolves to the response, or to `undefined` if there is none. */
-  ask(message: Uint8Array, onDenied?: OnDenied): Promise<Uint8Array | undefined>;
-  /** Whether another pod serves DNS at this address. `ask` handles queries to all other addresses. */
-  isPodServer(address: string): Promise<boolean>;
+  /**
+   * Sends a DNS message to a name server that is not a pod, by default the cluster's. Resolves to the response, or to
+   * `undefined` if there is none.
+   */
+  ask(message: Uint8Array, onDenied?: OnDenied, server?: string): Promise<Uint8Array | undefined>;
+  /**
+   * Says what is at a name server's address. `pod` means that a datagram finds out whether anything listens, and
+   * `cluster` is the cluster's DNS. `ask` stands for the `other` ones.
+   */
+  findNameServer(address: string): Promise<"pod" | "cluster" | "other">;
   /**
    * Creates a DNS server from a Corefile. Resolves to an error message if the Corefile is invalid, or to `undefined` if
    * the cluster has no DNS.

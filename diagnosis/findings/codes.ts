@@ -263,6 +263,7 @@ export const FINDINGS = {
       "An image's user is not root.",
       "A memory limit below 6Mi suffices.",
       "A node resolves the Service name of an NFS server.",
+      "A name server that mockube does not simulate answers like the cluster's DNS.",
       "nginx as root needs no capabilities.",
       "A real container can put more than 64 MiB in `/dev/shm`.",
       "A `stopSignal` has no effect, or one that mockube cannot be sure of.",

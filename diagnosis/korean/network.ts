@@ -51,6 +51,15 @@ export const KOREAN_NETWORK: Readonly<Record<string, string>> = {
     "클러스터의 이름이 아니고, 파드는 인터넷에 연결할 수 없습니다",
   "with dnsPolicy {0}, the pod does not search the cluster's domain":
     "dnsPolicy가 {0}이면 클러스터 도메인을 검색하지 않습니다",
+  "with dnsPolicy {0}, the pod asks its node's resolver, which does not know the cluster's names":
+    "dnsPolicy가 {0}이면 파드는 노드의 리졸버에 묻는데, 이 리졸버는 클러스터의 이름을 모릅니다",
+  "the pod asks the name server {0} of its dnsConfig, which does not know the cluster's names":
+    "파드는 dnsConfig의 네임서버 {0}에 묻는데, 이 서버는 클러스터의 이름을 모릅니다",
+  "its dnsConfig has the name server {0}, and nothing in the pod answered there":
+    "dnsConfig의 네임서버는 {0}인데, 파드 안에 그 주소에서 응답하는 것이 없습니다",
+  "the name server {0} of its dnsConfig did not answer": "dnsConfig의 네임서버({0})가 응답하지 않았습니다",
+  "mockube does not simulate the name server {0}, and assumed that it answers like the cluster's DNS":
+    "mockube는 네임서버({0})를 시뮬레이션하지 않으며, 클러스터의 DNS처럼 응답한다고 가정했습니다",
   "the program did not apply the search path": "프로그램이 검색 경로를 적용하지 않았습니다",
   "statefulset {0} has serviceName {1}, not {2}": "스테이트풀셋 {0}의 serviceName은 {2}이(가) 아니라 {1}입니다",
   "statefulset {0} has no such pod (replicas: {1})": "스테이트풀셋 {0}에는 그런 파드가 없습니다 (replicas: {1})",

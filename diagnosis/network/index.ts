@@ -26,6 +26,7 @@ import {
   retarget,
   type ServiceInquiry,
 } from "./endpoints.js";
+import { describeSilentServer } from "./name-servers.js";
 import { explainName, explainOutage } from "./names.js";
 import { explainDenial } from "./policies.js";
 
@@ -154,7 +155,7 @@ export function explainFailure(inquiry: Inquiry, failure: NetworkFailure): Netwo
   const { host, port, refusal, config } = failure;
   if (host === undefined) {
     const denial = refusal.reason === "policy" && explainDenial(inquiry, refusal, "UDP");
-    return { what: say`a DNS query`, ...(denial || { because: say`the name server did not answer` }) };
+    return { what: say`a DNS query`, ...(denial || { because: describeSilentServer(inquiry, pod) }) };
   }
   const shownHost = maskHost(informers, pod, host, config);
   const secretLabel = shownHost === host ? undefined : host.toLowerCase().split(".")[0];

@@ -34,6 +34,7 @@ import {
   nameFor,
   OVER,
 } from "./endpoints.js";
+import { describeOutsideServer, usesNodeResolver } from "./name-servers.js";
 import { explainOrderedCreation } from "./ordered-creation.js";
 import { findSimilarServices } from "./similar-services.js";
 import { describeNamedPorts, lacksSrvPort, parseSrvLabels, type SrvQuery } from "./srv.js";
@@ -212,6 +213,20 @@ export function explainOutage(inquiry: Inquiry, text: string, refusal: NetworkRe
   return corefile && !corefile.isUncertain ? { ...corefile, facts: [because, ...(corefile.facts ?? [])] } : { because };
 }
 
+/** Returns undefined if the pod's settings let it find a Service by such a name. */
+function explainDnsPolicy(inquiry: Inquiry, isFullName: boolean): NetworkCause | undefined {
+  const { pod } = inquiry;
+  const { dnsPolicy = "ClusterFirst", hostNetwork } = pod.spec;
+  const clusterPolicy = hostNetwork ? "ClusterFirstWithHostNet" : "ClusterFirst";
+  const outside = describeOutsideServer(inquiry, pod);
+  // The pod's own name server may be meant for other names, which the cluster's DNS would not have.
+  if (outside && !usesNodeResolver(pod)) return { because: outside, field: "dnsConfig.nameservers" };
+  if (!outside && (isFullName || dnsPolicy.startsWith(clusterPolicy))) return undefined;
+  const because = outside ?? say`with dnsPolicy ${dnsPolicy}, the pod does not search the cluster's domain`;
+  const facts = hostNetwork ? [say`the pod has hostNetwork: true`] : [];
+  return { because, facts, field: "dnsPolicy", fix: setPodField(inquiry, pod, "dnsPolicy", clusterPolicy) };
+}
+
 /** `isAliased` is set for the target of an ExternalName Service. Only one alias is followed, as they can form a loop. */
 function explainFromObjects(inquiry: Inquiry, text: string, isAliased: boolean): NetworkCause {
   const { informers, clusterDomain } = inquiry;
@@ -222,13 +237,8 @@ function explainFromObjects(inquiry: Inquiry, text: string, isAliased: boolean):
   const service = informers.informer(SERVICES).get(namespace, name);
   if (!service) return explainMissingService(inquiry, parsed);
 
-  const { dnsPolicy = "ClusterFirst", hostNetwork } = inquiry.pod.spec;
-  const clusterPolicy = hostNetwork ? "ClusterFirstWithHostNet" : "ClusterFirst";
-  if (!isAliased && !domain && !dnsPolicy.startsWith(clusterPolicy)) {
-    const because = say`with dnsPolicy ${dnsPolicy}, the pod does not search the cluster's domain`;
-    const facts = hostNetwork ? [say`the pod has hostNetwork: true`] : [];
-    return { because, facts, field: "dnsPolicy", fix: setPodField(inquiry, inquiry.pod, "dnsPolicy", clusterPolicy) };
-  }
+  const unasked = isAliased ? undefined : explainDnsPolicy(inquiry, domain !== undefined);
+  if (unasked) return unasked;
   const suffix = parsed.suffixFor(namespace);
   const qualified = [host, name + suffix].filter(Boolean).join(".");
   if (domain && domain !== clusterDomain)

@@ -17,6 +17,7 @@ import { claimOf, usedVolumes } from "../../kubelet/volume-manager/volumes.js";
 import { computeCapabilities, includesCapability } from "../../simulation/files/capabilities.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../findings/finding.js";
+import { describeAssumedServer } from "../network/name-servers.js";
 import { findNamedVolume } from "../objects/volumes.js";
 import { isHelmTest, podSpecField, podsOf, topWorkloadOf } from "../objects/workloads.js";
 
@@ -144,6 +145,7 @@ export const checkAssumptions: CheckRule = (context, subject) => {
     const sharedMemory = findLargeSharedMemory(context, pod);
     if (sharedMemory) add(...sharedMemory);
     if (!containerStatusesOf(pod).some(({ state }) => state?.running || state?.terminated?.exitCode === 0)) continue;
+    add("dnsConfig.nameservers", describeAssumedServer(context, pod));
     for (const volume of usedVolumes(pod)) add(`volumes[${volume.name}]`, describeVolume(context, pod, volume));
     for (const [container, field] of containersWithFields(pod.spec)) {
       add(`${field}.resources.limits.memory`, describeMemory(container));

@@ -3,6 +3,7 @@
  * writes the file.
  */
 
+import { API_ADDRESS } from "../../api/kinds/networking/networkpolicy/built-in-pods.js";
 import type { PodDNSConfigOption } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 
@@ -21,7 +22,7 @@ interface DNSConfig {
 }
 
 /** The DNS configuration of a simulated node. Its name server is the network's gateway instead of the cluster's DNS. */
-const NODE: DNSConfig = { servers: ["172.18.0.1"], searches: [], options: [] };
+const NODE: DNSConfig = { servers: [API_ADDRESS], searches: [], options: [] };
 const NONE: DNSConfig = { servers: [], searches: [], options: [] };
 
 function configForPolicy({ metadata, spec }: Pod, { address, domain }: ClusterDns): DNSConfig {

@@ -53,7 +53,7 @@ function onNode(own: NetworkStack, owner: LaptopOwner, network: NodeNetwork): Ne
       return own.connect(onMachine, port).catch(() => network.connect(inCluster, port, node));
     },
     // A node's resolver does not know Services, but a query can name the cluster's DNS server.
-    isPodServer: async (address) => !isOwnAddress(own, address),
+    findNameServer: async (address) => (isOwnAddress(own, address) ? "other" : "pod"),
     bind(port, onMessage) {
       const local = own.bind(port, onMessage);
       const node = findNodeAddress();

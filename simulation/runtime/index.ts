@@ -50,8 +50,8 @@ export interface ContainersOptions extends VirtualNetworkOptions, Omit<DiskGuard
   readonly stateFolder: string;
   /** Called if a server that was told to exit cannot save its data, unless the whole cluster is stopping. */
   readonly onUnsavedData?: (unsaved: UnsavedData) => void;
-  /** Sends a DNS query to the cluster's name server on behalf of the client at `from`. */
-  ask(message: Uint8Array, from: string, onDenied?: OnDenied): ReturnType<NetworkStack["ask"]>;
+  /** Sends a DNS query on behalf of the client at `from`. */
+  ask(message: Uint8Array, from: string, onDenied?: OnDenied, server?: string): ReturnType<NetworkStack["ask"]>;
   /** Creates the DNS server for a pod that runs CoreDNS. */
   readonly serveNames?: NetworkStack["serveNames"];
   readonly omittedDnsService?: NetworkStack["omittedDnsService"];
@@ -126,7 +126,7 @@ export function createContainers({
   const workstationImage = laptopCommands && laptopImage(laptopCommands);
   const resolveImage = (name: ImageReference): Image => workstationImage ?? findUserImage?.(name) ?? ourImageOf(name);
   const networkStackOf = (address: string, ports?: readonly number[]): NetworkStack =>
-    podNetwork.createStack(address, (message, onDenied) => ask(message, address, onDenied), ports);
+    podNetwork.createStack(address, (message, ...rest) => ask(message, address, ...rest), ports);
 
   return {
     classifyCommand(name, command, args, context = {}) {

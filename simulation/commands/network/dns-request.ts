@@ -1,11 +1,13 @@
 /** Helpers for `nslookup` and `dig`: argument parsing, choosing the name server, and formatting records. */
 
+import { isLoopback } from "../../kernel/loopback.js";
 import type { Process } from "../../kernel/program.js";
 import { notSimulatedMessage, unsimulatedOrUnknown, warnOfIgnored } from "../../kernel/unsimulated.js";
 import { UsageError } from "../../lib/command-line/options.js";
 import { type DnsRecord, RECORD_TYPES, type RecordType } from "../../lib/dns/message.js";
 import { resolveAddresses, resolverConfig } from "../../lib/dns/resolver.js";
 
+const DNS_PORT = 53;
 const SOA_FIELD_NAMES = ["origin", "mail addr", "serial", "refresh", "retry", "expire", "minimum"];
 
 const RECORD_FORMATS: Readonly<Record<string, (fields: readonly string[]) => string>> = {
@@ -63,17 +65,26 @@ export function parseNslookupArgs(args: readonly string[]): LookupRequest {
   return { name, server, types };
 }
 
+/** Returns the first of the pod's name servers that can answer, because these programs go on to the next. */
+async function chooseDefaultServer(process: Process, servers: readonly string[]): Promise<string | undefined> {
+  const { network } = process.machine;
+  for (const address of servers.slice(0, -1)) {
+    const isOwn = isLoopback(address) && (await process.until(network.findNameServer(address))) === "pod";
+    if (!isOwn || (await process.until(network.ports())).udp.includes(DNS_PORT)) return address;
+  }
+  return servers.at(-1);
+}
+
 /**
  * The address of the server to query, or undefined if it is unreachable. A pod can reach only its configured name
- * servers and those that run in pods.
+ * servers and those in the cluster.
  */
 export async function resolveNameServer(process: Process, server: string | undefined): Promise<string | undefined> {
   const { servers } = resolverConfig(process.files);
-  if (server === undefined) return servers[0];
-  const addresses = await resolveAddresses(process, server);
-  for (const address of addresses) {
-    if (servers.includes(address) || (await process.until(process.machine.network.isPodServer(address))))
-      return address;
+  if (server === undefined) return chooseDefaultServer(process, servers);
+  for (const address of await resolveAddresses(process, server)) {
+    const kind = await process.until(process.machine.network.findNameServer(address));
+    if (kind !== "other" || servers.includes(address)) return address;
   }
   return undefined;
 }

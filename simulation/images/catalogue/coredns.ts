@@ -3,6 +3,7 @@
 import type { PodNames } from "../../../containers/contract/index.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { reportServer } from "../../kernel/server-report.js";
+import { resolverConfig } from "../../lib/dns/resolver.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { serveHttp } from "../../lib/net/http-server.js";
 import { acceptConnections } from "../../lib/net/listener.js";
@@ -55,6 +56,7 @@ export const coredns: Program = async (process) => {
   const starting = serveNames({
     corefile,
     hosts: readTextFile(process, "/etc/hosts"),
+    nameServers: resolverConfig(process.files).servers,
     env: Object.fromEntries(process.env),
     print,
   });

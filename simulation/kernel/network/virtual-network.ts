@@ -274,7 +274,7 @@ export class VirtualNetwork {
       address,
       links: new Map(),
       ask,
-      isPodServer: (server) => this.datagrams.reachesPod(address, { address: server, port: DNS_PORT }),
+      findNameServer: (server) => this.findNameServer(address, server),
       listen: (port, accept, hosts = [ANY_ADDRESS]) =>
         this.listenOnAll(address, port === "others" && catchAllPorts ? catchAllPorts : [port], {
           accept,
@@ -288,6 +288,22 @@ export class VirtualNetwork {
       },
       bind: (port, onMessage) => this.datagrams.bind(address, port, onMessage),
     };
+  }
+
+  private async findNameServer(from: string, server: string): ReturnType<NetworkStack["findNameServer"]> {
+    const to = { address: server, port: DNS_PORT };
+    if (isLoopback(server) || server === "0.0.0.0") {
+      await this.options.wake?.(from);
+      // A container that is not simulated may run a cache there.
+      const isKnown =
+        this.datagrams.listPorts(from).includes(DNS_PORT) || this.options.isCertainlyClosed?.(from, DNS_PORT);
+      return isKnown ? "pod" : "other";
+    }
+    const route = this.options.route?.(to, from, "UDP");
+    if (route === "lost") return "other";
+    const [endpoint = to] = route?.endpoints ?? [];
+    if (this.options.findBuiltInUdpServer?.(endpoint)) return "cluster";
+    return route || (await this.datagrams.reachesPod(from, to)) ? "pod" : "other";
   }
 
   /** Lists the bind addresses and ports of a pod's listeners, by port. */

@@ -3,7 +3,7 @@
  */
 
 import { countWork } from "../../../api/machinery/work.js";
-import type { NetworkRefusal } from "../../../containers/contract/index.js";
+import type { NetworkRefusal, NetworkStack, OnDenied } from "../../../containers/contract/index.js";
 import { ProcessEnded } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { runUnobserved } from "../../files/observer.js";
@@ -53,6 +53,8 @@ export function resolverConfig(files: ProcessFiles): ResolvConfSettings {
 /** How long a resolver waits for an answer, in milliseconds. */
 const TIMEOUT_MS = 5000;
 const DNS_PORT = 53;
+const MAX_SERVERS = 3;
+const DEFAULT_SERVER = "127.0.0.1";
 const ANY_PORT = 0;
 const RCODE_NOERROR = 0;
 
@@ -75,40 +77,58 @@ async function queryPod(process: Process, server: string, question: Uint8Array):
   }
 }
 
+interface NameServer {
+  readonly address: string;
+  readonly kind: Awaited<ReturnType<NetworkStack["findNameServer"]>>;
+}
+
+/** Lists the name servers of resolv.conf in the order in which their answers count. Source: resolv.conf(5). */
+async function listNameServers(process: Process, addresses: readonly string[]): Promise<NameServer[]> {
+  const servers: NameServer[] = [];
+  for (const address of addresses.length > 0 ? addresses.slice(0, MAX_SERVERS) : [DEFAULT_SERVER])
+    servers.push({ address, kind: await process.until(process.machine.network.findNameServer(address)) });
+  if (servers.length === 1 || resolverOf(process) !== "musl") return servers;
+  // musl asks all of them at once, and takes the first answer, which is that of the nearest.
+  return servers.sort((a, b) => Number(a.kind === "other") - Number(b.kind === "other"));
+}
+
 /**
- * Sends one query, by default to the pod's first name server. Resolves to undefined if there is no response. Throws
- * DnsError for an invalid name.
+ * Sends one query, by default to each of the pod's name servers until one says whether the name exists. Resolves to
+ * undefined if there is no response. Throws DnsError for an invalid name.
  */
 export async function sendDnsQuery(
   process: Process,
   name: string,
   type: RecordType,
-  server = resolverConfig(process.files).servers[0],
+  server?: string,
 ): Promise<LookupAnswer | undefined> {
   countWork(STEP_COSTS.packet);
-  const queryId = process.random.below(65_536);
-  const answer = await exchange(process, encodeQuestion(queryId, name, type), server);
+  const question = encodeQuestion(process.random.below(65_536), name, type);
+  const addresses = server === undefined ? resolverConfig(process.files).servers : [server];
+  let answer: LookupAnswer | undefined;
+  for (const nameServer of await listNameServers(process, addresses)) {
+    answer = (await exchange(process, question, nameServer)) ?? answer;
+    if (!isOutage(failureOf(answer))) break;
+  }
   process.trace?.onDnsLookup(name, answer?.rcode === RCODE_NOERROR);
   return answer;
 }
 
-/** Sends a query to `server` if a pod serves that address, and otherwise to the cluster's DNS. */
 async function exchange(
   process: Process,
   question: Uint8Array,
-  server: string | undefined,
+  { address, kind }: NameServer,
 ): Promise<LookupAnswer | undefined> {
   let refusal: NetworkRefusal = { reason: "noAnswer" };
+  const onDenied: OnDenied = (denial) => (refusal = denial);
   try {
-    if (server !== undefined && (await process.until(process.machine.network.isPodServer(server)))) {
-      const answer = await queryPod(process, server, question);
-      process.reportAttempt(answer ? {} : { refusal });
-      return answer && decodeAnswer(answer);
-    }
-    const answer = await process.until(process.machine.network.ask(question, (denial) => (refusal = denial)));
+    const answer =
+      kind === "pod"
+        ? await queryPod(process, address, question)
+        : await process.until(process.machine.network.ask(question, onDenied, kind === "other" ? address : undefined));
     process.reportAttempt(answer ? {} : { refusal });
     if (answer) return decodeAnswer(answer);
-    await process.sleep(TIMEOUT_MS);
+    if (kind !== "pod") await process.sleep(TIMEOUT_MS);
     return undefined;
   } catch (error) {
     if (error instanceof ProcessEnded) throw error;

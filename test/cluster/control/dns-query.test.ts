@@ -115,7 +115,14 @@ describe("DNS: mockube dns query", () => {
   it("does not query cluster DNS for a pod with dnsPolicy Default", async () => {
     const found = await queryDns({ name: "nginx", from: "default/outside" });
     expect(found).toMatchObject({ from: { cluster: false, search: [], ndots: 1 }, tried: [], answers: [] });
-    expect(found.rule).toMatch(/uses its node's resolver/);
+    expect(found.rule).toMatch(/asks its node's resolver/);
+  });
+
+  it("queries cluster DNS for a pod whose dnsConfig names it", async () => {
+    const containers = [{ name: "c", image: "nginx" }];
+    const spec = { dnsPolicy: "None", dnsConfig: { nameservers: ["10.96.0.10"] }, containers };
+    await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "explicit" }, spec });
+    expect(await queryDns({ name: "nginx", from: "default/explicit" })).toMatchObject({ from: { cluster: true } });
   });
 
   it.each([

@@ -96,10 +96,19 @@ describe("CoreDNS in a pod, with a Corefile of its own", () => {
     expect(await run("own", "dig +short variable.example")).toEqual(["192.0.2.8\n", 0]);
     expect(await run("own", "dig +short user.example")).toEqual(["192.0.2.8\n", 0]);
   });
-  it("forwards to cluster DNS and logs queries", async () => {
-    expect(await run("own", "dig +short kubernetes.default.svc.cluster.local")).toEqual(["10.96.0.1\n", 0]);
+  it("forwards to its node's resolver, and logs queries", async () => {
+    expect((await run("own", "dig kubernetes.default.svc.cluster.local"))[0]).toContain("status: NXDOMAIN");
     expect((await run("own", "dig nowhere.example.com"))[0]).toContain("status: NXDOMAIN");
     expect(await cluster.logs("pod/dns")).toMatch(/^\.:53\n.*"A IN kubernetes\.default\.svc\.cluster\.local\. udp /s);
+  });
+  it("forwards to the cluster's DNS if that is its pod's name server", async () => {
+    const forwarder = server("forwarder");
+    await cluster.apply({ ...forwarder, spec: { ...forwarder.spec, dnsPolicy: "ClusterFirst" } });
+    const { status } = await cluster.wait("pod/forwarder", "ready");
+    expect(await run("usual", `dig +short kubernetes.default.svc.cluster.local @${status?.podIP}`)).toEqual([
+      "10.96.0.1\n",
+      0,
+    ]);
   });
   it("gets no reply from a pod that runs no DNS server", async () => {
     const { status } = await cluster.get("pod/usual");

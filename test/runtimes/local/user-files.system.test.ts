@@ -134,6 +134,7 @@ describe.skipIf(!hasNamespaces() || !hasTool("kubectl"))("a command that a manif
       await expect.poll(async () => (await fork.exec("pod/app", ["ls", "log"])).code).toBe(0);
       await cluster.delete("pod/app");
       expect(notices.slice(1)).toEqual([
+        expect.stringContaining("will run its start script again"),
         expect.stringContaining(`wrote to ${cwd}/coverage.`),
         expect.stringContaining(`wrote to ${outside}/report.`),
       ]);

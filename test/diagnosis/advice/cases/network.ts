@@ -64,7 +64,7 @@ const FAILURES: Failure[] = [
     name: "the node's resolver",
     breakWith: [apply(server(), service(), client(undefined, { hostNetwork: true }))],
     object: CLIENT,
-    cause: /with dnsPolicy ClusterFirst, the pod does not search the cluster's domain$/,
+    cause: /with dnsPolicy ClusterFirst, the pod asks its node's resolver, which does not know the cluster's names$/,
     proves: ["set {0} of {1} to {2}"],
     follow: [says("to ClusterFirstWithHostNet"), runAll],
   },
