@@ -83,7 +83,11 @@ export class Dependencies {
   }
 
   /** Adds the objects of which any version matches, without what they name. Returns those versions. */
-  #addWhere<T = ConventionalObject>(kindName: string, namespace: string | undefined, matches: (object: T) => boolean): T[] {
+  #addWhere<T = ConventionalObject>(
+    kindName: string,
+    namespace: string | undefined,
+    matches: (object: T) => boolean,
+  ): T[] {
     const kind = this.past.findKind(kindName);
     if (!kind) return [];
     return this.past.lifelines<T>(kind, namespace).flatMap((lifeline) => {
@@ -108,7 +112,10 @@ export class Dependencies {
     for (const lifeline of this.past.lifelines("Pod", namespace, (name) => names.has(name)))
       if (podKind) this.found.set(lifeline, podKind);
 
-    const subjects = [...versions.map((object) => subjectOf(ref.kind, object)), ...pods.map((pod) => subjectOf("Pod", pod))];
+    const subjects = [
+      ...versions.map((object) => subjectOf(ref.kind, object)),
+      ...pods.map((pod) => subjectOf("Pod", pod)),
+    ];
     for (const subject of subjects) {
       const { serviceAccountName = "default" } = templateOf(subject)?.spec ?? {};
       this.add({ kind: "ServiceAccount", namespace, name: serviceAccountName });
@@ -168,7 +175,8 @@ export class Dependencies {
   #addAdmission(namespace: string, error: string): void {
     const words = new Set(error.match(/[\w.-]*\w/g));
     this.add({ kind: "Namespace", name: namespace });
-    for (const kind of ADMISSION_KINDS) this.#addWhere(kind, namespace, ({ metadata }) => words.has(metadata.name ?? ""));
+    for (const kind of ADMISSION_KINDS)
+      this.#addWhere(kind, namespace, ({ metadata }) => words.has(metadata.name ?? ""));
     const isNamed = ({ webhooks = [] }: ValidatingWebhookConfiguration) => webhooks.some(({ name }) => words.has(name));
     for (const kind of WEBHOOK_KINDS)
       for (const configuration of this.#addWhere(kind, "", isNamed)) this.add(refOf(kind, configuration));
@@ -200,7 +208,9 @@ export class Dependencies {
     if (!host || !this.#isNew(`host/${own}/${host}`)) return;
     if (isIP(host)) {
       const namespaces = this.past.context.informers.informer(NAMESPACES).list();
-      const services = namespaces.flatMap(({ metadata }) => this.past.lifelines<Service>("Service", metadata.name).flat());
+      const services = namespaces.flatMap(({ metadata }) =>
+        this.past.lifelines<Service>("Service", metadata.name).flat(),
+      );
       for (const { object } of services) if (object.spec.clusterIPs?.includes(host)) this.add(refOf("Service", object));
       return;
     }

@@ -50,7 +50,12 @@ function withoutBookkeeping(kind: string, object: ApiObject): ApiObject {
 }
 
 /** The fields of the spec come before those of the metadata. A custom kind may keep a secret in any field. */
-export function listChangedFields(kind: string, isBuiltIn: boolean, before: ApiObject, after: ApiObject): ChangedField[] {
+export function listChangedFields(
+  kind: string,
+  isBuiltIn: boolean,
+  before: ApiObject,
+  after: ApiObject,
+): ChangedField[] {
   const changes = listChanges(withoutBookkeeping(kind, before), withoutBookkeeping(kind, after));
   const isMetadata = ({ field }: ChangedField): number => Number(/(^|\.)metadata\./.test(field));
   return changes

@@ -123,7 +123,11 @@ export function findLastChanges(context: CheckContext, failing: FailingSubject):
     // The order of a write and a request at the same instant is not known.
     if (isLater) return undefined;
     const helm = findHelmCommand(past, write, change);
-    changes.push({ ...change, time: new Date(objectHistory.timeOf(write.revision)).toISOString(), ...(helm && { helm }) });
+    changes.push({
+      ...change,
+      time: new Date(objectHistory.timeOf(write.revision)).toISOString(),
+      ...(helm && { helm }),
+    });
   }
   return changes.length > 0 ? { changes, isAboutRequests: refusedSince !== undefined } : undefined;
 }

@@ -27,7 +27,8 @@ function ownsDifference(fields: unknown, all: readonly unknown[], from: unknown,
   });
 }
 
-const entriesOf = (object: ApiObject | undefined): readonly ManagedFieldsEntry[] => object?.metadata.managedFields ?? [];
+const entriesOf = (object: ApiObject | undefined): readonly ManagedFieldsEntry[] =>
+  object?.metadata.managedFields ?? [];
 
 /** Lists the managers that own what `to` has and `from` lacks. */
 export function listOwnersOfDifference(from: ApiObject | undefined, to: ApiObject): string[] {

@@ -70,7 +70,9 @@ export class ClusterPast {
 
   #listNames(kind: Kind, namespace: string): string[] {
     const live = this.context.informers.informer(kind).list(namespace || undefined);
-    return [...new Set([...live.map(({ metadata }) => metadata.name ?? ""), ...this.#writesIn(kind, namespace).keys()])];
+    return [
+      ...new Set([...live.map(({ metadata }) => metadata.name ?? ""), ...this.#writesIn(kind, namespace).keys()]),
+    ];
   }
 
   #writesIn(kind: Kind, namespace: string): Map<string, number[]> {
@@ -84,7 +86,10 @@ export class ClusterPast {
 
   #read(kind: Kind, namespace: string, name: string): Lifeline {
     const { informers, objectHistory } = this.context;
-    const revisions = this.#writesIn(kind, namespace).get(name)?.filter((revision) => revision > this.floor) ?? [];
+    const revisions =
+      this.#writesIn(kind, namespace)
+        .get(name)
+        ?.filter((revision) => revision > this.floor) ?? [];
     const writes = revisions.map((revision) => objectHistory.read(kind, revision));
     const first = writes.length > 0 ? writes[0].before() : informers.informer(kind).get(namespace, name);
     const starts = [0, ...revisions];

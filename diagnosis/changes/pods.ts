@@ -1,9 +1,8 @@
 /** Finds the past and present pods of a workload, and when each has worked. */
-import type { Pod } from "../../client/api.js";
+import type { ApiObject, Pod } from "../../client/api.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
-import type { ApiObject } from "../../client/api.js";
 import type { FailingOperation } from "../records/former-failures.js";
 import { type ClusterPast, type Lifeline, spansWhere } from "./past.js";
 import { findWorkingSpans } from "./runs.js";
@@ -30,9 +29,15 @@ export const isNamedAfter = (owner: string) => (name: string) =>
   name.startsWith(`${owner}-`.slice(0, MAX_PREFIX_LENGTH));
 
 /** Owners are compared by name, so that a workload which was created again includes its predecessor. */
-export function listPastChildren<T extends ApiObject>(past: ClusterPast, owner: NamedObject, kind: string): Lifeline<T>[] {
+export function listPastChildren<T extends ApiObject>(
+  past: ClusterPast,
+  owner: NamedObject,
+  kind: string,
+): Lifeline<T>[] {
   const middle = kind === "Pod" ? INTERMEDIATE_KINDS[owner.kind] : undefined;
-  const parents = middle ? listPastChildren(past, owner, middle).map(([{ object }]) => object.metadata.name) : [owner.name];
+  const parents = middle
+    ? listPastChildren(past, owner, middle).map(([{ object }]) => object.metadata.name)
+    : [owner.name];
   const isChild = ({ object }: { object: T }): boolean => {
     const controller = controllerOf(object);
     return controller?.kind === (middle ?? owner.kind) && parents.includes(controller.name);

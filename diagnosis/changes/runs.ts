@@ -12,7 +12,8 @@ const STEADY_MS = 120_000;
 const MIN_RUN_MS = 2000;
 const STARTING_REASONS: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
 
-const lengthOf = ({ startedAt, finishedAt }: ContainerStateTerminated): number => timeOf(finishedAt) - timeOf(startedAt);
+const lengthOf = ({ startedAt, finishedAt }: ContainerStateTerminated): number =>
+  timeOf(finishedAt) - timeOf(startedAt);
 
 /** The longest run that still resembles one of this length. */
 const withMargin = (ms: number): number => ms * 1.25 + 1000;

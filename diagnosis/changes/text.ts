@@ -57,7 +57,9 @@ export function describeChanges(
   const previous = isOnlyRestart(changes[0]) ? earlier.shift() : undefined;
   const latest = previous ? say`${last}; before that, ${previous}` : last;
   return [
-    isAboutRequests ? say`last change before requests began to fail: ${latest}` : say`last change before the failure: ${latest}`,
+    isAboutRequests
+      ? say`last change before requests began to fail: ${latest}`
+      : say`last change before the failure: ${latest}`,
     ...earlier.map((change) => say`earlier change: ${change}`),
   ];
 }

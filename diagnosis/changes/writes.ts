@@ -49,7 +49,12 @@ function isDeletedInTurn(kind: string, object: ConventionalObject): boolean {
   return isDerived(kind, object) || (kind === "Pod" && isEvicted === true);
 }
 
-function isReaction(kind: string, before: ConventionalObject, after: ConventionalObject, change: UntimedChange): boolean {
+function isReaction(
+  kind: string,
+  before: ConventionalObject,
+  after: ConventionalObject,
+  change: UntimedChange,
+): boolean {
   const { manager, fields } = change;
   // An autoscaler decides by itself.
   if (fields.some(({ field }) => field === "spec.replicas")) return isDerived(kind, after) && COMPONENTS.has(manager);

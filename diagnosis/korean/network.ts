@@ -2,7 +2,8 @@
 export const KOREAN_NETWORK: Readonly<Record<string, string>> = {
   "the pod has ndots {0}, and its resolver does not apply the search path to a name with that many dots":
     "파드의 ndots가 {0}이고, 파드의 리졸버는 점이 그만큼 있는 이름에 검색 경로를 적용하지 않습니다",
-  "the Service selects {0}, which the client's own pod has": "서비스는 {0}을(를) 선택하는데, 클라이언트 자신의 파드에 그 레이블이 있습니다",
+  "the Service selects {0}, which the client's own pod has":
+    "서비스는 {0}을(를) 선택하는데, 클라이언트 자신의 파드에 그 레이블이 있습니다",
   "it selects {0}, so Kubernetes has replaced the addresses that were written into its Endpoints":
     "{0}을(를) 선택하므로, Endpoints에 직접 적은 주소를 쿠버네티스가 덮어썼습니다",
   "that selects {0}": "선택된 파드: {0}",

@@ -14,10 +14,10 @@ import { findSockets } from "../evidence/process-sockets.js";
 import { describeClosedPort, isClosed } from "../evidence/sockets.js";
 import { formatList, formatObject, type OwnFinding } from "../findings/finding.js";
 import { reachablePorts, retarget } from "../network/endpoints.js";
+import { hasReplacedEndpoints } from "../network/written-endpoints.js";
 import { declaredPorts, selectedPods, selectorOf } from "../objects/services.js";
 import { isMisspelling } from "../objects/similar-names.js";
 import { type CheckSubject, podSpecField, podSpecOf, podsOf, topWorkloadOf } from "../objects/workloads.js";
-import { hasReplacedEndpoints } from "../network/written-endpoints.js";
 import { selectedPodSpecs } from "../references/selectors.js";
 
 const declares = (ports: readonly ContainerPort[], port: string | number, protocol?: string): boolean =>

@@ -21,7 +21,8 @@ function waivesUnready({ spec, status }: PodDisruptionBudget): boolean {
 
 function explainRefusedEviction({ context }: Question, pod: Pod): Phrase | undefined {
   // A drain leaves the pods of DaemonSets, and no budget protects a pod that does not run.
-  if (controllerOf(pod)?.kind === "DaemonSet" || isPodTerminal(pod) || pod.status?.phase === "Pending") return undefined;
+  if (controllerOf(pod)?.kind === "DaemonSet" || isPodTerminal(pod) || pod.status?.phase === "Pending")
+    return undefined;
   const budgets = context.informers
     .informer(POD_DISRUPTION_BUDGETS)
     .list(pod.metadata.namespace)

@@ -9,7 +9,10 @@ const SECOND = 1000;
 const POLL = "while true; do wget -T 1 -qO /dev/null http://shop; sleep 2; done";
 const secret = (stringData: object) => manifest("v1", "Secret", "keys", { stringData });
 const settings = (MODE: string) => manifest("v1", "ConfigMap", "settings", { data: { MODE } });
-const PICKY = { ...script('[ "$MODE" = ok ] || exit 1; sleep 99999'), envFrom: [{ configMapRef: { name: "settings" } }] };
+const PICKY = {
+  ...script('[ "$MODE" = ok ] || exit 1; sleep 99999'),
+  envFrom: [{ configMapRef: { name: "settings" } }],
+};
 const BAD_IMAGE = server({ image: "nginx:NOPE!" });
 
 function caller(text = POLL, annotations = {}) {
@@ -36,7 +39,9 @@ const remove = (object: string) => (cluster: Cluster) => cluster.delete(object, 
 const pass = (seconds: number) => async (cluster: Cluster) => cluster.time?.advance(seconds * SECOND);
 async function deletePods(cluster: Cluster): Promise<void> {
   for (const { metadata } of await cluster.list("pods"))
-    await cluster.client.resource({ group: "", version: "v1", resource: "pods" }).delete("default", metadata.name ?? "", { gracePeriodSeconds: 0 });
+    await cluster.client
+      .resource({ group: "", version: "v1", resource: "pods" })
+      .delete("default", metadata.name ?? "", { gracePeriodSeconds: 0 });
 }
 
 describe("the last change before a failure", () => {
@@ -86,7 +91,12 @@ describe("the last change before a failure", () => {
     [
       "a deleted Service that has ended a program",
       "deployment/caller",
-      [[server(), service()], [caller("while wget -qO- http://shop; do sleep 2; done; exit 1")], remove("service/shop"), pass(30)],
+      [
+        [server(), service()],
+        [caller("while wget -qO- http://shop; do sleep 2; done; exit 1")],
+        remove("service/shop"),
+        pass(30),
+      ],
       /service\/shop was deleted/,
     ],
     [
@@ -103,7 +113,11 @@ describe("the last change before a failure", () => {
       "the template of a CronJob",
       "cronjob/report",
       ["true", "false"].flatMap((command) => [
-        [manifest("batch/v1", "CronJob", "report", { spec: { schedule: "* * * * *", jobTemplate: { spec: jobSpec(script(command)) } } })],
+        [
+          manifest("batch/v1", "CronJob", "report", {
+            spec: { schedule: "* * * * *", jobTemplate: { spec: jobSpec(script(command)) } },
+          }),
+        ],
         pass(60),
       ]),
       /cronjob\/report was changed .*containers\[main\].command\[2\]$/,
@@ -122,7 +136,11 @@ describe("the last change before a failure", () => {
       [[caller("sleep 4; exit 1")], pass(30), [caller("sleep 4; exit 2")], pass(30)],
     ],
     ["was refused before its restart too", "deployment/caller", [[caller()], [caller(POLL, { restartedAt: "now" })]]],
-    ["has never had the right port", "service/shop", [[server(), service({ targetPort: 81 })], [service({ targetPort: 82 })]]],
+    [
+      "has never had the right port",
+      "service/shop",
+      [[server(), service({ targetPort: 81 })], [service({ targetPort: 82 })]],
+    ],
     ["works again", "deployment/shop", [[server()], [BAD_IMAGE], [server()]]],
     [
       "failed before the last compaction",
@@ -168,7 +186,12 @@ describe("the last change before a failure", () => {
       client
         .resource({ group: "apps", version: "v1", resource: "deployments" })
         .patch("default", "shop", "application/merge-patch+json", BAD_IMAGE, { fieldManager: manager });
-    const cluster = await play(await start(), [{ ...server(), metadata: { name: "shop", annotations } }], [record], upgrade);
+    const cluster = await play(
+      await start(),
+      [{ ...server(), metadata: { name: "shop", annotations } }],
+      [record],
+      upgrade,
+    );
     const { lastChange } = await cluster.why("deployment/shop");
     expect({ manager: lastChange?.manager, helm: lastChange?.helm }).toEqual({ manager, helm });
   });
@@ -199,7 +222,11 @@ describe("the last change before a failure", () => {
 describe("listChangedFields", () => {
   it.each([
     ["a variable", { env: [{ name: "A", value: "old" }] }, { env: [{ name: "A", value: "new" }] }],
-    ["a variable named like a field", { env: [{ name: "a.labels.b", value: "old" }] }, { env: [{ name: "a.labels.b", value: "new" }] }],
+    [
+      "a variable named like a field",
+      { env: [{ name: "a.labels.b", value: "old" }] },
+      { env: [{ name: "a.labels.b", value: "new" }] },
+    ],
     ["an argument", { args: ["old"] }, { args: ["new"] }],
   ])("hides the value of %s", (_title, before, after) => {
     expect(listChangedFields("Pod", true, pod("a", before), pod("a", after))).toEqual([

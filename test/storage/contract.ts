@@ -22,7 +22,10 @@ export function storeContract(name: string, open: () => Store): void {
           { key: "/a/1", revision: 5 },
         ]);
         const { previous, entry } = store.readChange?.(4) ?? {};
-        expect({ before: String(previous?.bytes), after: String(entry?.bytes) }).toEqual({ before: "one", after: "two" });
+        expect({ before: String(previous?.bytes), after: String(entry?.bytes) }).toEqual({
+          before: "one",
+          after: "two",
+        });
 
         await store.compact(4);
         expect(() => store.listChanges?.("/a/", 2)).toThrow(CompactedError);

@@ -57,7 +57,13 @@ function goalsOf(attempt: Attempt): string[] {
 }
 
 /** Returns the record after an attempt. A success clears the failures of every source with the same target. */
-function update(c: ContainerRecord, source: SkipSource, attempt: Attempt, at: number, hasWorked: boolean): RefusalEntry[] {
+function update(
+  c: ContainerRecord,
+  source: SkipSource,
+  attempt: Attempt,
+  at: number,
+  hasWorked: boolean,
+): RefusalEntry[] {
   const hasFailed = isRefused(attempt);
   const record: RefusalEntry[] = [];
   let repeats: Partial<RefusalHistory> = { since: at, count: 1, intervalMs: 0 };
@@ -70,7 +76,14 @@ function update(c: ContainerRecord, source: SkipSource, attempt: Attempt, at: nu
   }
   if (!hasFailed) return record;
   const oldest = record.filter(({ kind }) => kind === attempt.kind).at(-MAX_PER_KIND);
-  const refusal = { ...attempt, ...repeats, source, at, hasWorked, config: c.program?.inputs.snapshot.objects } as RefusalEntry;
+  const refusal = {
+    ...attempt,
+    ...repeats,
+    source,
+    at,
+    hasWorked,
+    config: c.program?.inputs.snapshot.objects,
+  } as RefusalEntry;
   return [...record.filter((old) => old !== oldest), refusal];
 }
 
@@ -120,7 +133,8 @@ export class RefusalRecorder {
     // A probe's own output says which file it lacks.
     if (attempt.kind === "file" && source !== "command") return;
     const shortened = shorten(this.complete(c, attempt));
-    const hasWorked = c.id !== undefined && goalsOf(shortened).some((goal) => this.successes.get(c)?.get(goal) === c.id);
+    const hasWorked =
+      c.id !== undefined && goalsOf(shortened).some((goal) => this.successes.get(c)?.get(goal) === c.id);
     const record = update(c, source, shortened, this.now(), hasWorked);
     if (isRefused(attempt)) this.entries.set(attempt, record[record.length - 1]);
     else for (const old of c.refusals ?? []) if (!record.includes(old)) this.overcome.add(old);
