@@ -82,9 +82,8 @@ function describeBudget(
       const { owner, file } = locate(parts, disk, texts);
       return texts.place(owner, toMebibytes(disk.bytes), disk.files, file);
     });
-  return [
-    { summary: texts.budget(toMebibytes(used), toMebibytes(parts.budgetBytes)), places, advice: texts.freeBudget },
-  ];
+  const summary = texts.budget(toMebibytes(used), toMebibytes(parts.budgetBytes));
+  return [{ summary, places, advice: texts.freeBudget, adviceForTeacher: texts.budgetForTeacher }];
 }
 
 function describeTerminalFolder(
@@ -96,7 +95,7 @@ function describeTerminalFolder(
   if (bytes < FULL_SHARE * limited.maxBytes) return [];
   const summary = texts.terminal(toMebibytes(bytes), toMebibytes(limited.maxBytes));
   const place = texts.place(limited.path, toMebibytes(bytes), files, largest.join("/"));
-  return [{ summary, places: [place], advice: texts.freeTerminal }];
+  return [{ summary, places: [place], advice: texts.freeTerminal, adviceForTeacher: texts.terminalForTeacher }];
 }
 
 export function watchStorage(parts: StorageParts): StorageWatch {

@@ -303,8 +303,8 @@ async function attachLab(
     finishExam: async () => proctor?.endIfBegun(),
     status: () => ({
       isResetting,
-      fullStorage: findFullStorage(lesson.language).map(({ summary, places }) =>
-        [summary, ...places.slice(0, 1)].join(" "),
+      fullStorage: findFullStorage(lesson.language).map(({ summary, places, adviceForTeacher }) =>
+        [summary, ...places.slice(0, 1).map((place) => `${place}.`), adviceForTeacher].join(" "),
       ),
     }),
     reset: resetStep,

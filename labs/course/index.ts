@@ -4,7 +4,6 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { describeError, UserError } from "../../host/user-error.js";
-import { hasStorageCode } from "../../storage/index.js";
 import { courseToken, isCourseToken } from "../../ui/protocol/course-tokens.js";
 import { assertPortFree, servePage } from "../../ui/server/index.js";
 import { type Catalog, readCatalog } from "../definition/catalog.js";
@@ -59,8 +58,6 @@ export async function openCourse({
   let supervisor: LabSupervisor<StartedLab> | undefined;
 
   async function explainFailure(failure: unknown, language: string): Promise<never> {
-    if (hasStorageCode(failure, "locked"))
-      throw new UserError("this lab is already running in another mockube: stop that one first");
     // The setup commands then fail with only "not found".
     if (await options.isKubectlMissing?.())
       throw new UserError(`${describeError(failure)}. ${phrasesFor({ language }).noKubectl}`);

@@ -18,7 +18,7 @@ const DRY_RUN = "?dryRun=All&fieldValidation=Strict";
 type Manifest = { apiVersion?: string; kind?: string; metadata?: { name?: string; namespace?: string } };
 type Definition = Manifest & { spec?: { group?: string; names?: { kind?: string } } };
 type PlacedManifest = { readonly object: Manifest; readonly document: SourceDocument; readonly fieldPath: string };
-type ManifestError = { readonly message: string; readonly field?: string };
+type ManifestError = { readonly message: string; readonly field?: string; readonly needsNewObject?: boolean };
 
 /** Builds a URL path. Returns undefined if a segment could lead to another path. */
 const pathOf = (...segments: unknown[]): string | undefined =>
@@ -31,6 +31,16 @@ function withRemovals(wanted: unknown, last: unknown): unknown {
   if (!isRecord(wanted) || !isRecord(last)) return wanted;
   const keys = Object.keys({ ...last, ...wanted });
   return Object.fromEntries(keys.map((key) => [key, withRemovals(wanted[key] ?? null, last[key])]));
+}
+
+/** Tries to update the object at `route`. Returns undefined if there is none. */
+async function update(api: ClusterApi, route: string, object: Pick<Manifest, "kind">) {
+  const live = await api.request("GET", route);
+  if (live.code !== 200) return undefined;
+  const last = live.body.metadata.annotations?.["kubectl.kubernetes.io/last-applied-configuration"] ?? "{}";
+  // A merge patch replaces lists, which would drop the volume that admission has added to a pod.
+  const type = `application/${object.kind === "Pod" ? "strategic-" : ""}merge-patch+json`;
+  return api.request("PATCH", route + DRY_RUN, withRemovals(object, JSON.parse(last)), type);
 }
 
 /** Tries to create the object, or to update it if it exists. Returns the Status of a failure. */
@@ -60,22 +70,13 @@ async function apply(
 
   const placed = resource.namespaced && isRecord(metadata) ? { ...metadata, namespace } : metadata;
   const object = { apiVersion, kind, metadata: placed, ...rest };
-  let response = await api.request("POST", root + collection + DRY_RUN, object);
+  const created = await api.request("POST", root + collection + DRY_RUN, object);
   // Decoding errors, which have the code 400, are the same for an update.
-  const name = response.code > 400 && !isNew && pathOf(metadata?.name);
-  const live = name ? await api.request("GET", root + collection + name) : undefined;
-  if (live?.code === 200) {
-    const last = live.body.metadata.annotations?.["kubectl.kubernetes.io/last-applied-configuration"] ?? "{}";
-    // A merge patch replaces lists, which would drop the volume that admission has added to a pod.
-    const type = `application/${kind === "Pod" ? "strategic-" : ""}merge-patch+json`;
-    response = await api.request(
-      "PATCH",
-      root + collection + name + DRY_RUN,
-      withRemovals(object, JSON.parse(last)),
-      type,
-    );
-  }
-  return response.code < 300 ? undefined : response.body;
+  const name = created.code > 400 && !isNew && pathOf(metadata?.name);
+  const response = (name && (await update(api, root + collection + name, object))) || created;
+  // The API server validates a new object before it finds that the name is taken.
+  const needsNewObject = created.code === 409 && response.code === 422;
+  return response.code < 300 ? undefined : { ...response.body, needsNewObject };
 }
 
 /** Returns the errors of one object, or undefined if it needs another object of the file, which may not exist yet. */
@@ -100,6 +101,10 @@ async function check(
   }
   if (!status) return [];
   const causes: ManifestError[] = status.details?.causes?.filter(({ field }: ManifestError) => field) ?? [];
+  if (status.needsNewObject && causes.length > 0) {
+    const name = `${object.kind} ${object.metadata?.name}`;
+    return causes.map(({ field }) => ({ field, message: `${name}, ${field}`, needsNewObject: true }));
+  }
   if (causes.length > 0) return causes.map(({ field, message }) => ({ field, message: `${field}: ${message}` }));
   const { message } = status;
   const unknown = [...message.matchAll(/unknown field "([^"]+)"/g)].map(([text, field]) => ({ message: text, field }));
@@ -124,7 +129,7 @@ function locate({ document, fieldPath }: PlacedManifest, errors: readonly Manife
   const lineOf = createLineFinder(document);
   return errors
     .slice(0, MAX_PROBLEMS)
-    .map(({ message, field }) => ({ message, line: field ? lineOf(`${fieldPath}.${field}`) : undefined }));
+    .map(({ field, ...error }) => ({ ...error, line: field ? lineOf(`${fieldPath}.${field}`) : undefined }));
 }
 
 export async function dryRun(api: ClusterApi, text: string): Promise<DryRun> {

@@ -1,4 +1,5 @@
 /** The learner's actions in a lab, shared by the CLI and the web page. */
+
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../host/user-error.js";
 import { completionOf } from "../../ui/protocol/completion.js";
@@ -10,9 +11,17 @@ import { foldsIn } from "../definition/markup.js";
 import { onlyInBrowserError, requiredSandbox, usesOnlySimulatedShell } from "../laptop/learner-home.js";
 import { phrasesFor } from "../text/phrases.js";
 import type { CheckFailure } from "./check.js";
+import { restoreDefaultNamespace } from "./context-namespace.js";
 import { isLabDone, markDone } from "./done.js";
 import { computeExamResult } from "./exam.js";
-import { loadProgress, type Progress, restoreStep, saveProgress, saveProgressFields } from "./progress.js";
+import {
+  hasPassedLastCheck,
+  loadProgress,
+  type Progress,
+  restoreStep,
+  saveProgress,
+  saveProgressFields,
+} from "./progress.js";
 import { currentStep, type LabSession, localizedProgress } from "./session.js";
 import { forgetSetup } from "./setup-snapshot.js";
 import { prepareFileCommands, prependCommands } from "./step-files.js";
@@ -62,7 +71,10 @@ export async function checkStep(session: LabSession): Promise<readonly CheckFail
   assertNotInExam(session);
   if (!currentStep(session)) throw new UserError(phrasesFor(localizedProgress(session)).allDone);
   const failures = await waitForStep(session, CHECK_TIMEOUT_MS, QUIET_MS);
-  if (failures.length === 0) await recordPass(session);
+  const hasPassed = failures.length === 0;
+  if (hasPassed) await recordPass(session);
+  if (hasPassed !== hasPassedLastCheck(session.progress))
+    await saveProgressFields(session.api, { passedAttempt: hasPassed ? String(session.progress.begun) : "" });
   return failures;
 }
 
@@ -221,6 +233,7 @@ export async function restartStep(session: LabSession): Promise<LabSession> {
   await forgetSetup(api);
   if (session.lab.exam && currentStep(session)?.namespace) await prepareStep(session, session.progress.step);
   else await restoreStep(api);
+  await restoreDefaultNamespace(session);
 
   // Keep the current values of these fields, which may have changed since the snapshot.
   const { lab, desk, language, passedSteps, finished, score } = session.progress;

@@ -1,6 +1,6 @@
 /** Tracks the progress in each lab with files in its state folder, which can be read without starting its cluster. */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { unlessThrows } from "../../api/machinery/unless-throws.js";
@@ -31,11 +31,12 @@ export function isLabDone(lab: Lab): boolean {
 export const copyProgress = (lab: Lab, progress: StepProgress): Promise<void> =>
   writeFileAtomic(path.join(stateFolder(lab), PROGRESS_FILE), JSON.stringify(progress)).catch(() => {});
 
-export function readStanding(lab: Lab): Pick<LabStanding, "status" | "stepsDone" | "canResume"> {
+export function readStanding(lab: Lab): Pick<LabStanding, "status" | "stepsDone" | "canResume" | "lastUsed"> {
   const canResume = existsSync(path.join(stateFolder(lab), "files"));
   const progress = readProgress(lab);
   const stepsDone = progress && !lab.exam ? completionOf(progress, lab.steps.length).stepsDone : undefined;
-  if (isLabDone(lab)) return { status: "finished", stepsDone, canResume };
+  const lastUsed = unlessThrows(() => statSync(path.join(stateFolder(lab), PROGRESS_FILE)).mtimeMs);
+  if (isLabDone(lab)) return { status: "finished", stepsDone, canResume, lastUsed };
   if (!canResume) return { status: "notStarted", canResume };
-  return { status: progress?.isExamOver ? "notPassed" : "started", stepsDone, canResume };
+  return { status: progress?.isExamOver ? "notPassed" : "started", stepsDone, canResume, lastUsed };
 }

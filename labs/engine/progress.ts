@@ -18,6 +18,8 @@ export interface Progress {
   readonly prepared: readonly number[];
   /** When the step was last started or reset, in milliseconds since the epoch. */
   readonly begun: number;
+  /** Equals `begun` if the last check since then has passed. */
+  readonly passedAttempt?: number;
   /** The number of hints opened in the current step. */
   readonly hints: number;
   /** Overrides whether the page shows causes, until a step begins or is reset. */
@@ -96,6 +98,7 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
     passedSteps: Number(data.passedSteps) || 0,
     prepared: parsePreparedTasks(data),
     begun: Number(data.begun),
+    ...(data.passedAttempt ? { passedAttempt: Number(data.passedAttempt) } : {}),
     hints: Number(data.hints),
     ...(data.causes === "hidden" || data.causes === "shown" ? { causes: data.causes } : {}),
     ...(data.setupFailure ? { setupFailure: data.setupFailure } : {}),
@@ -106,6 +109,8 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
     ...(data.score === undefined ? {} : { score: parseScore(data.score) }),
   };
 }
+
+export const hasPassedLastCheck = ({ passedAttempt, begun }: Progress): boolean => passedAttempt === begun;
 
 export type StepProgress = Pick<Progress, "step" | "passedSteps" | "begun"> & { readonly isExamOver?: boolean };
 
@@ -153,7 +158,7 @@ export async function saveProgress(api: ClusterApi, { score, setupFailure, ...pr
 /** Saves only some fields, because another page or terminal may have changed the others in the meantime. */
 export async function saveProgressFields(
   api: ClusterApi,
-  data: { readonly passedSteps?: string; readonly causes?: Progress["causes"] },
+  data: { readonly passedSteps?: string; readonly passedAttempt?: string; readonly causes?: Progress["causes"] },
 ): Promise<void> {
   await requireSuccess(
     api.request("PATCH", `${COLLECTION_PATH}/${CONFIG_MAP_NAME}`, { data }, "application/merge-patch+json"),

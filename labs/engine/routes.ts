@@ -10,6 +10,7 @@ import type { StepTexts } from "../definition/texts.js";
 import { phrasesFor } from "../text/phrases.js";
 import { nameButtons, withButtonNames } from "./buttons.js";
 import type { CheckFailure } from "./check.js";
+import { describeOtherNamespace } from "./context-namespace.js";
 import {
   areCausesHidden,
   checkStep,
@@ -27,6 +28,7 @@ import {
 } from "./course.js";
 import { describeFailures, failureMessage, scriptOutputOf } from "./evidence.js";
 import { minutesLeft } from "./exam.js";
+import { hasPassedLastCheck } from "./progress.js";
 import { restartCommand } from "./restart-command.js";
 import { currentStep, type LabSession, localizedProgress } from "./session.js";
 import { findNamespaceKeys, findSubjects } from "./subjects.js";
@@ -120,6 +122,7 @@ async function describeCourse(
     terminalProblem,
     setupFailure: progress.setupFailure,
     fullStorage: findFullStorage?.(progress.language),
+    otherNamespace: await describeOtherNamespace(session),
     ...((await isKubectlMissing?.()) ? { isKubectlMissing: true } : {}),
     language: progress.language,
     languages: [...lab.texts.keys()],
@@ -160,7 +163,9 @@ function createLastCheck() {
     /** Returns the last check's result, or undefined if the step has not been checked since it began. */
     async resultFor(session: LabSession): Promise<CheckResult | undefined> {
       const check = last;
-      if (check?.attempt !== attemptOf(session)) return undefined;
+      // A pass is also stored, so that it survives a restart.
+      if (check?.attempt !== attemptOf(session))
+        return hasPassedLastCheck(session.progress) ? describeCheck(session, []) : undefined;
       const { language } = localizedProgress(session);
       const result = byLanguage.get(language) ?? (await describeCheck(session, check.failures));
       // Do not cache the result if a newer check was recorded during the wait.

@@ -49,6 +49,8 @@ const en = {
   courseIsAt: (url: string) => `The course is at ${url}`,
   stopCourse: "Keep the link private: it opens a shell on this machine. Press Ctrl-C to stop; your progress is saved.",
   notReset: "Another step has begun in the meantime, so nothing was reset.",
+  otherNamespace: (namespace: string) =>
+    `kubectl now uses the namespace \`${namespace}\`, but this lab's commands are written for \`default\`. To go back, run \`kubectl config set-context --current --namespace=default\`.`,
   stepRestarted: "The step was reset.",
   isReset:
     "The step was reset. All containers have restarted, and the changes that you made to their files in this step are gone.",
@@ -125,6 +127,8 @@ const ko: LabPhrases = {
   courseIsAt: (url) => `과정 페이지: ${url}`,
   stopCourse: "이 링크는 이 컴퓨터의 셸을 열므로 공유하지 마세요. Ctrl-C로 끝내도 진행 상황은 저장됩니다.",
   notReset: "그사이 다른 단계가 시작되어 아무것도 되돌리지 않았습니다.",
+  otherNamespace: (namespace) =>
+    `지금 kubectl은 \`${namespace}\` 네임스페이스를 쓰지만, 이 실습의 명령은 \`default\` 네임스페이스를 기준으로 합니다. 되돌리려면 \`kubectl config set-context --current --namespace=default\` 명령을 실행하세요.`,
   stepRestarted: "단계를 처음부터 다시 시작합니다.",
   isReset:
     "단계를 처음부터 다시 시작합니다. 모든 컨테이너도 새로 시작했으며, 이 단계에서 컨테이너의 파일을 바꾼 내용은 없어졌습니다.",

@@ -223,7 +223,7 @@ describe("the editor's dry run", () => {
     const spec = { containers: [{ name: "c", image: "nginx" }] };
     await api.request("POST", "/api/v1/namespaces/default/pods", { metadata: { name: "p" }, spec });
     expect(await problemsIn(pod())).toEqual([]);
-    expect(await problemsIn(pod("  restartPolicy: Never\n"))).toEqual([expect.stringMatching(/^4: spec: Forbidden/)]);
+    expect(await problemsIn(pod("  restartPolicy: Never\n"))).toEqual([expect.stringMatching(/^4: Pod \S+, spec$/)]);
     await api.request("DELETE", "/api/v1/namespaces/default/pods/p?gracePeriodSeconds=0");
   });
   it.each(["", "replicas: 2", "- a", "kind:Pod", "kind: Kustomization"])("does not claim to check %j", async (text) => {

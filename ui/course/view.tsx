@@ -1,5 +1,6 @@
 /** The course page: the labs in order, with the learner's progress. */
 
+import { useEffect, useRef } from "preact/hooks";
 import { LanguageSelect } from "../app/header.js";
 import { offeredLanguages } from "../browser/language.js";
 import { ThemeButton } from "../components/theme-button.js";
@@ -8,6 +9,7 @@ import { renderInline } from "../markdown/markdown.js";
 import type { Course, ListedLab } from "../protocol/course.js";
 import type { CourseTexts } from "../texts/course.js";
 import { textsFor as pageTextsFor } from "../texts/index.js";
+import { isUnderWay, suggestLab } from "./suggestion.js";
 
 export interface CourseActions {
   /** Opens a lab. `again` starts it from its first step. */
@@ -27,14 +29,16 @@ export interface CourseState {
 type CourseProps = CourseState & { readonly actions: CourseActions };
 
 function LabProgress({ lab, texts }: Pick<CourseProps, "texts"> & { readonly lab: ListedLab }) {
-  const { status, steps, stepsDone } = lab;
-  // A finished lab stays finished while it is repeated.
-  const isUnderWay = stepsDone !== undefined && stepsDone < steps;
+  const { status, steps, stepsDone = 0 } = lab;
   return (
     <p class="standing">
       {status === "finished" && <span class="done">✓ {texts.status.finished}</span>}
-      {status !== "finished" && isUnderWay && <progress max={steps} value={stepsDone} aria-hidden="true" />}
-      {isUnderWay ? <span>{texts.stepsDone(stepsDone, steps)}</span> : status !== "finished" && texts.status[status]}
+      {status !== "finished" && isUnderWay(lab) && <progress max={steps} value={stepsDone} aria-hidden="true" />}
+      {isUnderWay(lab) ? (
+        <span>{texts.stepsDone(stepsDone, steps)}</span>
+      ) : (
+        status !== "finished" && texts.status[status]
+      )}
     </p>
   );
 }
@@ -47,6 +51,11 @@ function LabRow({
   const { texts, course, startingId, actions } = props;
   const { id, name, title, summary, minutes, status, isCurrent, canResume, canStart } = lab;
   const isBusy = startingId !== undefined || course?.run.isStarting;
+  const row = useRef<HTMLLIElement>(null);
+  // Only when the page opens, so that the list never moves while it is read.
+  useEffect(() => {
+    if (isSuggested && canResume) row.current?.scrollIntoView({ block: "nearest" });
+  }, []);
   const button = (label: string, again: boolean, isMain: boolean) => (
     <button
       type="button"
@@ -59,7 +68,7 @@ function LabRow({
     </button>
   );
   return (
-    <li aria-current={isCurrent || undefined}>
+    <li ref={row} aria-current={isCurrent || undefined}>
       <div class="about">
         <h3>{renderInline(title)}</h3>
         {summary && <p>{renderInline(summary)}</p>}
@@ -89,7 +98,7 @@ export function CoursePage(props: CourseProps) {
   const { chooseLanguage, theme } = pageTextsFor(texts.language);
   const labs = course?.labs ?? [];
   const unfinished = labs.filter(({ status }) => status !== "finished");
-  const suggested = unfinished.find(({ isCurrent }) => isCurrent) ?? unfinished[0];
+  const suggested = suggestLab(labs);
   const error = startingId === undefined && course?.run.error;
   return (
     <>

@@ -20,7 +20,8 @@ function statusOf({ file: { name, disk, readFailure, outcome, dryRun }, drafts }
   if (draft && disk && draft.version !== disk.version) return disk.version ? "changed" : "deleted";
   if (draft) return "unsaved";
   if (!dryRun || !outcome) return disk?.version === "" ? "isNew" : outcome;
-  if (dryRun.problems.length > 0) return "failed";
+  if (dryRun.problems.some(({ needsNewObject }) => !needsNewObject)) return "failed";
+  if (dryRun.problems.length > 0) return "needsNewObject";
   return dryRun.isPartial ? "partial" : "passed";
 }
 
@@ -64,7 +65,7 @@ export function Editor({ state, actions, session }: PageProps & { readonly sessi
 
   const shown = session.shown();
   const status = statusOf(session);
-  const isCalm = /^(?:unsaved|saved|isNew|partial|passed)$/.test(status ?? "");
+  const isCalm = /^(?:unsaved|saved|isNew|partial|passed|needsNewObject)$/.test(status ?? "");
   const names = new Set([...(state.files?.names ?? []), ...drafts.keys(), file.name]);
   return (
     <Pane name="editor" label={texts.resize}>
@@ -100,10 +101,11 @@ export function Editor({ state, actions, session }: PageProps & { readonly sessi
         <div class="editor-bar editor-foot">
           <div role="status" class={isCalm ? undefined : "undone"}>
             {status && (texts[status as keyof typeof texts] ?? `${texts.system} ${status}`)}
-            {status === "failed" &&
-              file.dryRun?.problems.map(({ line, message }) => (
+            {(status === "failed" || status === "needsNewObject") &&
+              file.dryRun?.problems.map(({ line, message, needsNewObject }) => (
                 <p key={message} class={line ? "said" : undefined}>
                   {line ? `${texts.line} ${line}: ${message}` : message}
+                  {needsNewObject && `: ${texts.cannotChange}`}
                 </p>
               ))}
           </div>

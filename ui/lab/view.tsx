@@ -232,6 +232,13 @@ const StepNotices = ({ state: { course, executedCommands }, texts }: Pick<LabPro
         <samp>{course.setupFailure}</samp>
       </details>
     )}
+    {course.otherNamespace && (
+      <ScrollIntoView>
+        <div class="caution other-namespace" role="note">
+          <Markdown text={course.otherNamespace} />
+        </div>
+      </ScrollIntoView>
+    )}
     {course.fullStorage?.map(({ summary, places, advice }, i) => (
       <ScrollIntoView key={i}>
         <div class="caution full-storage" role="note">

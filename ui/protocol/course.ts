@@ -6,6 +6,8 @@ export interface LabStanding {
   readonly status: "notStarted" | "started" | "finished" | "notPassed";
   /** Absent for an exam, and if the count is not known. */
   readonly stepsDone?: number;
+  /** When the lab was last opened or its progress changed, in milliseconds since the epoch. Unknown in a class. */
+  readonly lastUsed?: number | undefined;
   /** Whether the lab's cluster is running. */
   readonly isCurrent: boolean;
   /** Whether the lab's cluster and files are kept. */

@@ -7,7 +7,10 @@ export type FileList = { readonly run: string; readonly names: readonly string[]
 export type SavedFile = { readonly text: string; readonly version: string };
 /** Why a file cannot be opened or saved: a key of the editor's texts, or the code of a system error. */
 export type FileRefusal = { readonly refused: string };
-/** `line` counts from 1, and is absent if the error does not tell it. */
-export type ManifestProblem = { readonly message: string; readonly line?: number };
+/**
+ * `line` counts from 1, and is absent if the error does not tell it. With `needsNewObject`, the manifest is valid, and
+ * `message` only names the field that the existing object cannot change.
+ */
+export type ManifestProblem = { readonly message: string; readonly line?: number; readonly needsNewObject?: boolean };
 /** The response to `POST lab/dry-run`. `isPartial` is set if some objects were not checked. */
 export type DryRun = { readonly problems: readonly ManifestProblem[]; readonly isPartial: boolean };

@@ -16,6 +16,7 @@ export interface FullStorage {
   /** Where the files are, the largest first. */
   readonly places: readonly string[];
   readonly advice: string;
+  readonly adviceForTeacher: string;
 }
 
 /** The response to `GET lab`. */
@@ -77,6 +78,8 @@ export interface LabCourse {
   readonly setupFailure?: string | undefined;
   readonly isKubectlMissing?: boolean;
   readonly fullStorage?: readonly FullStorage[] | undefined;
+  /** Says in Markdown that the learner's context has another namespace than the lab's commands expect. */
+  readonly otherNamespace?: string | undefined;
   /** The language of the texts. */
   readonly language: string;
   /** The languages that the lab is written in. */

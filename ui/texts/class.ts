@@ -62,6 +62,9 @@ const en = {
     budget: (used: number, limit: number) => `The pods use ${used} MiB, and their limit is ${limit} MiB.`,
     freeBudget:
       "Writes fail at this limit, whatever `df` shows, and each file counts as at least 16 KiB. Stop any pod that keeps writing. Then delete the files that you do not need, with `kubectl exec POD -- rm -r PATH` in a pod that mounts them. Deleting a pod frees its own files. A reset brings back the files that were there when the step began.",
+    budgetForTeacher:
+      "A reset frees only what this step has added. The learner's page says how to delete the rest. You can also restart the class with a higher --disk-limit.",
+    terminalForTeacher: "A reset does not free this space. The learner must delete files with rm.",
     terminal: (used: number, limit: number) => `The terminal's files use ${used} of ${limit} MiB.`,
     freeTerminal: "Delete the files that you do not need with `rm`. A reset does not delete them.",
     place: (owner: string, size: number, files: number, largest?: string) =>
@@ -189,6 +192,9 @@ const ko: BoardTexts = {
     budget: (used, limit) => `파드들이 ${used} MiB를 쓰고 있으며, 한도는 ${limit} MiB입니다.`,
     freeBudget:
       "이 한도에 이르면 `df`에 여유가 보여도 쓰기가 실패하며, 파일 하나는 최소 16 KiB로 계산합니다. 계속 파일을 쓰는 파드가 있으면 먼저 멈추세요. 그런 다음 그 파일을 마운트한 파드에서 `kubectl exec POD -- rm -r PATH` 명령으로 필요 없는 파일을 삭제하세요. 파드를 삭제하면 그 파드만의 파일도 없어집니다. 단계를 되돌리면 단계를 시작할 때 있던 파일이 다시 생깁니다.",
+    budgetForTeacher:
+      "단계를 되돌리면 이 단계에서 늘어난 만큼만 비워집니다. 나머지를 삭제하는 방법은 학습자의 페이지에 나와 있습니다. --disk-limit 값을 높여 수업을 다시 시작할 수도 있습니다.",
+    terminalForTeacher: "단계를 되돌려도 이 공간은 비워지지 않습니다. 학습자가 rm 명령으로 파일을 삭제해야 합니다.",
     terminal: (used, limit) => `터미널의 파일이 ${limit} MiB 중 ${used} MiB를 쓰고 있습니다.`,
     freeTerminal: "필요 없는 파일을 `rm` 명령으로 삭제하세요. 단계를 되돌려도 이 파일은 삭제되지 않습니다.",
     place: (owner, size, files, largest) =>

@@ -47,7 +47,8 @@ type ListedLearners = Pick<Parameters<typeof openClass>[0], "names" | "nameCells
 
 async function readNamesFile(file: string, { namesColumn, idColumn }: ClassFlags): Promise<ListedLearners> {
   const text = decodeList(await readUserFile(file), file);
-  const { names, nameCells, studentIds, headings, idHeading } = readClassList(text, file, namesColumn, idColumn);
+  const list = readClassList(text, file, namesColumn, idColumn);
+  const { names, nameCells, studentIds, headings, idHeading, skippedRows } = list;
   assertClassFits(names.length);
 
   const details: string[] = [];
@@ -55,6 +56,7 @@ async function readNamesFile(file: string, { namesColumn, idColumn }: ClassFlags
   if (idHeading) details.push(`student numbers in column ${idHeading}`);
   const source = details.length > 0 ? `${file} (${details.join(", ")})` : file;
   printStderr(`Read ${names.length} ${names.length === 1 ? "name" : "names"} from ${source}: ${names.join("; ")}`);
+  warn(...skippedRows.map((row) => `skipped the row "${row}" of ${file}, which does not look like a learner's name`));
   return { names, nameCells, studentIds };
 }
 

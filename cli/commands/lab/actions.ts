@@ -1,4 +1,5 @@
 /** Implements the `mockube lab` subcommands. Loaded on demand, to keep other commands fast. */
+
 import type { Command } from "commander";
 import { MOCKUBE_ENTRY_NAME } from "../../../client/kubeconfig/render.js";
 import { connect } from "../../../client/remote/cluster-api.js";
@@ -6,6 +7,7 @@ import { UserError } from "../../../host/user-error.js";
 import { readCatalog } from "../../../labs/definition/catalog.js";
 import { textsAt, textsInLanguage } from "../../../labs/definition/format.js";
 import { createLab } from "../../../labs/definition/new.js";
+import { describeOtherNamespace } from "../../../labs/engine/context-namespace.js";
 import {
   checkStep,
   finishExam,
@@ -64,8 +66,10 @@ export async function connectToLab(flags: TargetFlags, command: Command): Promis
 async function requireStepDone(session: LabSession): Promise<void> {
   const failures = await checkStep(session);
   for (const message of await describeFailures(session, failures)) print(...failureText(message));
-  if (failures.length > 0) throw new UserError(phrasesFor(session.progress).notDone);
-  print(...whyText(session));
+  if (failures.length === 0) return print(...whyText(session));
+  const otherNamespace = await describeOtherNamespace(session);
+  if (otherNamespace) print(...renderMarkdown(otherNamespace));
+  throw new UserError(phrasesFor(session.progress).notDone);
 }
 
 export async function check(session: LabSession): Promise<void> {

@@ -20,6 +20,8 @@ interface ClassList {
   readonly idHeading?: string;
   /** The headings or numbers of the columns that were read. Empty for a plain list. */
   readonly headings: readonly string[];
+  /** The rows that were read as neither a name nor the header. A footnote and a marked name look alike. */
+  readonly skippedRows: readonly string[];
 }
 
 /** The `headerIndex` of a list that has no header row. */
@@ -177,13 +179,22 @@ function assertAllNamed(body: readonly ListRow[], table: ListTable, file: string
   }
 }
 
+function listSkippedRows(rows: readonly ListRow[], { header, entries }: ListTable): string[] {
+  const textOf = (row: ListRow): string => row.filter(Boolean).join(", ");
+  const read = new Set(entries.map(({ row }) => row));
+  const skipped = new Set(rows.filter((row) => !read.has(row)).map(textOf));
+  skipped.delete(textOf(header));
+  return [...skipped];
+}
+
 /**
  * Reads the names and student numbers in a class list, from the `wanted` columns if given. Throws UserError if there are
  * no names, or if a number or a part of a name could be lost.
  */
 export function readClassList(text: string, file: string, wanted?: readonly string[], wantedId?: string): ClassList {
   const idSelector = wantedId === NO_ID_COLUMN ? undefined : wantedId;
-  const rows = withoutTitle(splitRows(text, file, (wanted ?? idSelector) !== undefined));
+  const allRows = splitRows(text, file, (wanted ?? idSelector) !== undefined);
+  const rows = withoutTitle(allRows);
   const { choices, headerIndex: nameHeaderIndex } = chooseNameColumns(rows, file, wanted);
   const chosenId = idSelector ? findChosenColumns(rows, [idSelector]) : undefined;
   if (idSelector && !chosenId) throw new UserError(`${file} has no column "${idSelector}"`);
@@ -204,6 +215,7 @@ export function readClassList(text: string, file: string, wanted?: readonly stri
     names: entries.map(({ name }) => name),
     nameCells: entries.map(({ row }) => ({ row, parts: table.nameColumns.map((column) => row[column] ?? "") })),
     headings: isPlain ? [] : table.nameColumns.map(headingOf),
+    skippedRows: listSkippedRows(allRows, table),
     ...(idColumn !== undefined && { studentIds: cellsOf(table, idColumn), idHeading: headingOf(idColumn) }),
   };
 }

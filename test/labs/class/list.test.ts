@@ -139,3 +139,11 @@ describe("the encoding of a class list", () => {
     expect(() => decodeList(Buffer.from(hex, "hex"), "list.csv")).toThrow(/^list.csv.*Excel.*"CSV UTF-8/s),
   );
 });
+
+it.each([
+  ["Ana\n* Ben\n※ 김하나\nEve\n", ["* Ben", "※ 김하나"]],
+  ["Class list,\nName,Team\nAna,red\nName,Team\n,blue\nTotal,1\n", ["Class list", "blue", "Total, 1"]],
+  ["Name\nAna\n\nBen\n", []],
+])("the list %j has the skipped rows %j", (text, skipped) => {
+  expect(readClassList(text, "list.csv").skippedRows).toEqual(skipped);
+});

@@ -176,6 +176,7 @@ kubectl wait --for=condition=Ready pod/writer
 kubectl exec writer -- sh -c 'head -c 15m /dev/zero > /data/junk; while echo x > /data/f$((i+=1)); do :; done'`);
     const cause = /pvc\/data -n default: \d+ MiB/;
     await expect.poll(async () => (await board.request<Board>("/board")).learners[0].fullStorage?.[0]).toMatch(cause);
+    expect((await board.request<Board>("/board")).learners[0].fullStorage?.[0]).toContain("A reset frees only");
     await expect(learner.request("/lab/next", {})).rejects.toThrow(cause);
   });
 

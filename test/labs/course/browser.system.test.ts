@@ -144,6 +144,26 @@ describe.runIf(CHROMIUM && hasTool("kubectl"))("mockube course in Chromium", () 
     THREE_LABS_MS,
   );
 
+  it("explains a field that cannot change and another namespace, and then shows that lab in the list", async () => {
+    const page = await openPage(browser, url);
+    pages.push(page);
+    await button(page, "Start: Keep and recover data with volumes").click();
+    await atPrompt(page);
+    await button(page, "claim.yaml").first().click();
+    await replaceLine(page, "storageClassName: fast", "storageClassName: standard");
+    await shown(page, "PersistentVolumeClaim diary, spec: the existing object does not accept this change");
+    expect(await page.locator(".editor-foot .undone").count()).toBe(0);
+    await button(page, "Close the editor").click();
+
+    await run(page, "k config set-context --current --namespace=shop");
+    await shown(page, "kubectl now uses the namespace");
+
+    await page.getByRole("link", { name: "All labs" }).first().click();
+    const suggested = page.locator(".lab-list li", { has: page.locator("button.main") });
+    expect(await suggested.textContent()).toContain("volumes");
+    await expect.poll(async () => (await suggested.boundingBox())?.y).toBeLessThan(768);
+  });
+
   it("moves every open page to the lab that one of them starts, in the language of the list", async () => {
     const first = await openPage(browser, url);
     pages.push(first);

@@ -1,11 +1,12 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import WebSocket from "ws";
 import { connect } from "../../../client/remote/cluster-api.js";
 import { type OpenCourse, openCourse } from "../../../labs/course/index.js";
 import { openLab } from "../../../labs/engine/start.js";
+import { suggestLab } from "../../../ui/course/suggestion.js";
 import type { Course, LabRun, ListedLab } from "../../../ui/protocol/course.js";
 import { tokenForRun } from "../../../ui/protocol/course-tokens.js";
 import type { LabCourse } from "../../../ui/protocol/lab.js";
@@ -121,6 +122,59 @@ describe("the course", () => {
     const lab = await listed("yaml");
     expect(lab).toMatchObject({ status: "started", canResume: true });
     expect(lab?.stepsDone).toBeUndefined();
+  });
+
+  it("names the other course that runs a lab", async () => {
+    await start("first-pod");
+    const second = await openCourse({ ...OPTIONS, port: 0 });
+    onTestFinished(second.stop);
+    const secondPage = createPageApi(token(), new URL(second.url).origin);
+    for (const query of ["", "&again=true"]) {
+      const { error } = await secondPage.request<LabRun>(`/course/start?lab=first-pod${query}`, {});
+      expect(error).toContain(`another \`mockube course\`: go on at ${new URL(opened.url).origin}`);
+    }
+  });
+
+  it("still shows a passed check after a restart, but not after a reset or a failure", async () => {
+    const restart = async () => {
+      await opened.stop();
+      opened = await openCourse({ ...OPTIONS, port: 0 });
+      expect(suggestLab((await list()).labs)?.id).toBe("first-pod");
+      await start("first-pod");
+      return (await page().request<LabCourse>("/lab")).checked;
+    };
+    await start("first-pod");
+    await passFirstStep();
+    expect(await restart()).toMatchObject({ missing: [] });
+    await page().request("/lab/reset", {});
+    expect(await restart()).toBeUndefined();
+
+    await passFirstStep();
+    const api = await connect(labFile("first-pod/kubeconfig"));
+    await api.request("DELETE", "/api/v1/namespaces/default/pods/web?gracePeriodSeconds=0");
+    await page().request("/lab/check", {});
+    expect(await restart()).toBeUndefined();
+  });
+
+  it("suggests the lab that was open last", async () => {
+    await start("first-pod");
+    await start("first-deployment");
+    await opened.stop();
+    opened = await openCourse({ ...OPTIONS, port: 0 });
+    expect(suggestLab((await list()).labs)?.id).toBe("first-deployment");
+  });
+
+  it("says that the learner's context has another namespace, until a reset takes it back", async () => {
+    await start("first-pod");
+    const kubeconfig = labFile("first-pod/kubeconfig");
+    writeFileSync(
+      kubeconfig,
+      readFileSync(kubeconfig, "utf8").replace(/^( +)user: \S+-admin$/m, "$&\n$1namespace: shop"),
+    );
+    expect((await connect(kubeconfig)).namespace).toBe("shop");
+    expect((await page().request<LabCourse>("/lab")).otherNamespace).toContain("the namespace `shop`");
+    expect((await page().request<LabCourse>("/lab/reset", {})).otherNamespace).toBeUndefined();
+    expect((await connect(kubeconfig)).namespace).toBe("default");
   });
 
   it("reports a lab that runs in a terminal, without discarding it, and then starts another", async () => {

@@ -263,6 +263,14 @@ describeSandboxed("a learner's terminal", () => {
     await reset();
     expect(await screen.run("tail -n 1 ~/.kube/config")).toBe("# mine\n=0=");
   });
+  it("tells the page of another namespace, which a reset takes back", async () => {
+    const { origin, hash } = new URL(opened.learners[0].link);
+    const page = createPageApi(hash.slice(1), origin);
+    await screen.run("kubectl config set-context --current --namespace=elsewhere");
+    expect(await page.request("/lab")).toMatchObject({ otherNamespace: expect.stringContaining("`elsewhere`") });
+    await page.request("/lab/reset", {});
+    expect(await screen.run("kubectl get service kubernetes -o name")).toBe("service/kubernetes\n=0=");
+  });
   it("runs `mockube lab reset`, which failed checks suggest", async () => {
     expect(await screen.run("kubectl create configmap extra; mockube lab reset; kubectl get configmap extra")).toMatch(
       /created\nThe step was reset\.\n.*"extra" not found/,
