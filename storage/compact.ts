@@ -14,6 +14,8 @@ export interface CompactionOptions {
    * --etcd-compaction-interval.
    */
   readonly everyMs?: number;
+  /** Called while the history up to this revision can still be read. */
+  beforeCompaction?(revision: number): void;
   /** Called when a compaction fails. Later compactions still run. */
   onError?(error: unknown): void;
 }
@@ -37,7 +39,7 @@ const LARGE_STORE = { minBytes: 16 * 1024 * 1024, historyMs: 60_000 };
  */
 export function startCompaction(
   store: Store,
-  { clock, everyMs = FIVE_MINUTES, onError }: CompactionOptions,
+  { clock, everyMs = FIVE_MINUTES, beforeCompaction, onError }: CompactionOptions,
 ): Compaction {
   if (everyMs <= 0) return { stop() {} };
   const { savedHistory } = store;
@@ -46,9 +48,15 @@ export function startCompaction(
   let stopped = false;
 
   const compact = (revision: number): void => {
-    store.compact(revision).catch((error: unknown) => {
+    const report = (error: unknown): void => {
       if (!stopped) onError?.(error);
-    });
+    };
+    try {
+      beforeCompaction?.(revision);
+    } catch (error) {
+      report(error);
+    }
+    store.compact(revision).catch(report);
   };
   const setMark = (next: RevisionMark): void => {
     mark = next;

@@ -106,6 +106,12 @@ export function explainRefusedConnection(inquiry: ServiceInquiry, attempt: Refus
   return explainClosedPort(inquiry, connection, refusal);
 }
 
+/** A selector that is too wide can lead a client to itself. */
+function describeOwnEndpoint({ pod }: ServiceInquiry, service: Service | undefined, address: string): Phrase[] {
+  const selector = service && address === pod?.status?.podIP && selectorOf(service);
+  return selector ? [say`the Service selects ${formatLabels(selector)}, which the client's own pod has`] : [];
+}
+
 export function explainClosedPort(
   inquiry: ServiceInquiry,
   { port, server, service }: Connection,
@@ -116,13 +122,10 @@ export function explainClosedPort(
   const { address } = refusal.endpoint;
   const owner = address === inquiry.pod?.status?.podIP ? say`the pod itself` : address;
   const because = describeClosedPort(server ? nameFor(inquiry, server) : owner, closed, refusal.open);
-  const selector = service && owner !== address && selectorOf(service);
-  if (selector && !refusal.open?.length)
-    return { because, facts: [say`the Service selects ${formatLabels(selector)}, which the client's own pod has`] };
   const open = server ? inquiry.findListeners(server.metadata.uid ?? "", closed) : refusal.open;
   // The real server may open more ports than the simulated one.
   if (!open?.length) {
-    if (!server) return { because };
+    if (!server) return { because, facts: describeOwnEndpoint(inquiry, service, address) };
     const cause = isPodReady(server) ? { because } : blame(inquiry, topWorkloadOf(inquiry.informers, server), because);
     return { ...cause, facts: describeProcessSockets(inquiry, server) };
   }

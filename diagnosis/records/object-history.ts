@@ -1,4 +1,4 @@
-/** The past of the cluster's objects, as far as the store's log reaches. */
+/** The past of the cluster's objects, as far as the store's log and a small copy of its compacted part reach. */
 import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 
@@ -24,6 +24,8 @@ export interface ObjectHistory {
   timeOf(revision: number): number;
   /** The last revision that was written before this time, or `floor`. */
   revisionBefore(time: number): number;
+  /** Keeps the latest of the writes up to this revision, which compaction is about to discard. */
+  retain(revision: number): void;
   /** Begins anew. The writes that restore a snapshot are nobody's changes. */
   forget(): void;
 }

@@ -1,6 +1,6 @@
 /** Says what keeps pods on a cordoned node. kubectl names the pods that it refuses to evict, but not what it waits for. */
-import { isKind } from "../../api/kinds/conventions.js";
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
+import type { Node } from "../../api/kinds/schema/api/core.v1.js";
 import { POD_DISRUPTION_BUDGETS, PODS, type Pod, type PodDisruptionBudget } from "../../client/api.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
@@ -9,9 +9,13 @@ import { explainBudget } from "../../controllers/disruption/explanations.js";
 import { nameFrom } from "../findings/cause-id.js";
 import { formatList, namesOf } from "../findings/finding.js";
 import { objectPhrase } from "../findings/sentence.js";
+import type { CheckSubject } from "../objects/workloads.js";
 import type { Question } from "./types.js";
 
 const MAX_SHOWN = 5;
+
+export const isCordoned = ({ ref, object }: CheckSubject): boolean =>
+  ref.kind === "Node" && (object as Node).spec?.unschedulable === true;
 
 /** The rule of the eviction API for a pod that is not ready. */
 function waivesUnready({ spec, status }: PodDisruptionBudget): boolean {
@@ -45,8 +49,7 @@ function describeHeldPod(question: Question, pod: Pod): Phrase | undefined {
 
 export function describeDrain(question: Question): Phrase[] {
   const { context, kind, stored } = question;
-  const node = kind.schema.builtIn ? stored?.object : undefined;
-  if (!node || !isKind(node, "Node", kind.kind) || !node.spec?.unschedulable) return [];
+  if (!kind.schema.builtIn || !stored || !isCordoned(stored)) return [];
   const pods = indexByNode(context.informers.informer(PODS))(question.ref.name);
   const held = pods.flatMap((pod) => describeHeldPod(question, pod) ?? []);
   const others = held.length - MAX_SHOWN;

@@ -5,6 +5,7 @@ import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { objectPhrase } from "../findings/sentence.js";
 import type { CheckSubject } from "../objects/workloads.js";
 import { hasRules } from "../rules/index.js";
+import { isCordoned } from "./drains.js";
 
 /**
  * Kinds whose controllers record every reason for waiting. For other kinds, only the garbage collector's reasons are
@@ -55,8 +56,7 @@ function describeState(kind: Kind, { ref: about, object }: CheckSubject): Phrase
   const isReady =
     about.kind === "Pod" || about.kind === "Node" ? isTrue("Ready") : !phase || phase === "Bound" || phase === "Active";
   if (!isReady) return say`${name} is not ready, and no controller reports a reason`;
-  if (isKind(object, "Node", about.kind) && object.spec?.unschedulable)
-    return say`${name} is ready, but cordoned, so it gets no new pods`;
+  if (isCordoned({ ref: about, object })) return say`${name} is ready, but cordoned, so it gets no new pods`;
   if (phase) return say`${name} is ready (${phase})`;
   const describeReadyPods = (count: number, desired: number): Phrase =>
     say`${name} is ready (${count} of ${desired} pods)`;

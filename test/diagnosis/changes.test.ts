@@ -13,6 +13,7 @@ const PICKY = {
   ...script('[ "$MODE" = ok ] || exit 1; sleep 99999'),
   envFrom: [{ configMapRef: { name: "settings" } }],
 };
+const bulk = (letter: string) => [settings(letter.repeat(1_000_000))];
 const BAD_IMAGE = server({ image: "nginx:NOPE!" });
 
 function caller(text = POLL, annotations = {}) {
@@ -53,10 +54,10 @@ describe("the last change before a failure", () => {
       /the failure: deployment\/shop was changed 20 s ago \(\d\d:\d\d:\d\d UTC\) by mockube: spec.template.spec.containers\[main\].image from nginx to nginx:NOPE!$/,
     ],
     [
-      "a ConfigMap that a pod read only minutes later, and not the deletion of that pod",
+      "a ConfigMap that a pod read only after several compactions, and not the deletion of that pod",
       "deployment/shop",
-      [[settings("ok"), deployment(PICKY)], [settings("bad")], pass(200), deletePods],
-      /configmap\/settings was changed 3 min 50 s ago .*: data.MODE$/,
+      [[settings("ok"), deployment(PICKY)], [settings("bad")], pass(1200), deletePods],
+      /configmap\/settings was changed 20 min 30 s ago .*: data.MODE$/,
     ],
     [
       "a deleted Secret",
@@ -143,9 +144,9 @@ describe("the last change before a failure", () => {
     ],
     ["works again", "deployment/shop", [[server()], [BAD_IMAGE], [server()]]],
     [
-      "failed before the last compaction",
+      "failed before the history that is left",
       "deployment/shop",
-      [[server()], [BAD_IMAGE], pass(700), [deployment({ image: "nginx:NOPE!" }, {}, 2)]],
+      [[server()], [BAD_IMAGE], ...["a", "b", "c"].map(bulk), pass(700), [deployment({ image: "nginx:NOPE!" }, {}, 2)]],
     ],
   ])("is not named for an object that %s", async (_title, object, steps) => {
     const cluster = await play(await start({ dnsPort: 0 }), ...steps);

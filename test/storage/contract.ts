@@ -23,8 +23,8 @@ export function storeContract(name: string, open: () => Store): void {
         ]);
         const { previous, entry } = store.readChange?.(4) ?? {};
         expect({ before: String(previous?.bytes), after: String(entry?.bytes) }).toEqual({
-          before: "one",
-          after: "two",
+          before: "one@2",
+          after: "two@4",
         });
 
         await store.compact(4);
