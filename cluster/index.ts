@@ -4,7 +4,7 @@ export type { KubeObject } from "../api/kinds/object.js";
 export { type ManualClock, manualClock, systemClock } from "../client/clock/clock.js";
 export type { Clock, Logger } from "../client/component/types.js";
 export { ApiError, type ResourceRef } from "../client/index.js";
-export type { ChangedField, RecordedChange } from "../diagnosis/changes/types.js";
+export type { ChangedField, PastChange } from "../diagnosis/changes/types.js";
 export type { CheckReport } from "../diagnosis/check/index.js";
 export type { Finding } from "../diagnosis/findings/finding.js";
 export type { FixStep } from "../diagnosis/findings/fix-steps.js";

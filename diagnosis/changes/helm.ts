@@ -2,15 +2,15 @@
 import type { ConfigObject } from "../../kubelet/pod/start-inputs.js";
 import { includesObject, listRevisionsOf, releaseNameOf } from "../objects/helm-records.js";
 import type { ClusterPast } from "./past.js";
-import type { RecordedChange } from "./types.js";
+import type { PastChange } from "./types.js";
 import type { LoggedWrite } from "./writes.js";
 
 /** Others may write while Helm waits, so the manager, or for a deletion the revision's manifest, must agree. */
 export function findHelmCommand(
   past: ClusterPast,
   { revision, before, after }: LoggedWrite,
-  { action, manager, object: ref }: Pick<RecordedChange, "action" | "manager" | "object">,
-): RecordedChange["helm"] {
+  { action, manager, object: ref }: Pick<PastChange, "action" | "manager" | "object">,
+): PastChange["helm"] {
   const object = after ?? before;
   const release = object && releaseNameOf(object);
   if (!release || (action !== "deleted" && !manager?.includes("helm"))) return undefined;

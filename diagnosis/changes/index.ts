@@ -17,7 +17,7 @@ import { ClusterPast } from "./past.js";
 import { momentOf, type OperationJudge } from "./pods.js";
 import { NOW, subtract } from "./spans.js";
 import type { ChangesBeforeFailure } from "./text.js";
-import type { RecordedChange } from "./types.js";
+import type { PastChange } from "./types.js";
 import { listWrites, toChange } from "./writes.js";
 
 export { describeChanges } from "./text.js";
@@ -113,7 +113,7 @@ export function findLastChanges(context: CheckContext, failing: FailingSubject):
     .filter(({ revision }) => revision > Math.max(past.floor, lapse.firstWorked))
     .sort((a, b) => b.revision - a.revision);
 
-  const changes: RecordedChange[] = [];
+  const changes: PastChange[] = [];
   for (const write of writes) {
     if (changes.length === MAX_CHANGES || (changes.length > 0 && write.revision < lapse.recoveredAt)) break;
     const isLater = write.revision > lapse.failedAt;

@@ -2,11 +2,11 @@
 import { joinPhrases, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { formatObject } from "../findings/finding.js";
 import { formatTimeSpan } from "../findings/sentence.js";
-import type { ChangedField, RecordedChange } from "./types.js";
+import type { ChangedField, PastChange } from "./types.js";
 
 export interface ChangesBeforeFailure {
   /** The latest comes first. */
-  readonly changes: readonly RecordedChange[];
+  readonly changes: readonly PastChange[];
   /** Whether the object itself is ready, and requests of it or to it fail. */
   readonly isAboutRequests: boolean;
 }
@@ -25,14 +25,14 @@ function describeFields(fields: readonly ChangedField[]): Phrase {
   return fields.length > MAX_FIELDS ? say`${shown}, and ${fields.length - MAX_FIELDS} more fields` : shown;
 }
 
-function describeAuthor({ manager, helm }: RecordedChange): Phrase | string | undefined {
+function describeAuthor({ manager, helm }: PastChange): Phrase | string | undefined {
   if (!helm) return manager;
   return helm.revision === undefined
     ? say`the uninstall of Helm release ${helm.release}`
     : say`revision ${helm.revision} of Helm release ${helm.release}`;
 }
 
-function describeChange(change: RecordedChange, home: string | undefined, now: number): Phrase {
+function describeChange(change: PastChange, home: string | undefined, now: number): Phrase {
   const { object, action, fields, time } = change;
   const name = formatObject(object) + (object.namespace && object.namespace !== home ? ` -n ${object.namespace}` : "");
   const author = describeAuthor(change);
@@ -44,7 +44,7 @@ function describeChange(change: RecordedChange, home: string | undefined, now: n
 }
 
 /** `kubectl rollout restart` and the checksums of charts only bring an earlier change to the pods. */
-const isOnlyRestart = ({ action, fields }: RecordedChange): boolean =>
+const isOnlyRestart = ({ action, fields }: PastChange): boolean =>
   action === "updated" && fields.every(({ field }) => TEMPLATE_ANNOTATION.test(field));
 
 /** Returns the line about the last change, and then those about earlier ones. `home` is the namespace of the question. */

@@ -12,7 +12,7 @@ export interface ChangedField {
 }
 
 /** One write to an object. */
-export interface RecordedChange {
+export interface PastChange {
   readonly object: NamedObject;
   readonly action: "created" | "updated" | "deleted";
   /** The fields of an update. */

@@ -7,7 +7,7 @@ import { listChangedFields } from "./fields.js";
 import { findWriter, listOwnersOfDifference } from "./managers.js";
 import type { Lifeline } from "./past.js";
 import { NOW } from "./spans.js";
-import type { RecordedChange } from "./types.js";
+import type { PastChange } from "./types.js";
 
 export interface LoggedWrite {
   readonly kind: Kind;
@@ -65,7 +65,7 @@ function isReaction(
   return formerOwners.length > 0 ? formerOwners.every((owner) => COMPONENTS.has(owner)) : isDerived(kind, after);
 }
 
-type UntimedChange = Omit<RecordedChange, "time" | "helm">;
+type UntimedChange = Omit<PastChange, "time" | "helm">;
 
 /** Returns undefined for a write that changes nothing to depend on, or with which a component reacts. */
 export function toChange({ kind: { kind, schema }, before, after }: LoggedWrite): UntimedChange | undefined {

@@ -1,6 +1,6 @@
 import type { Kind } from "../../api/kinds/kind.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
-import type { RecordedChange } from "../changes/types.js";
+import type { PastChange } from "../changes/types.js";
 import type { CheckContext } from "../context.js";
 import type { Finding } from "../findings/finding.js";
 import type { FixStep } from "../findings/fix-steps.js";
@@ -80,9 +80,9 @@ export interface Explanation {
    * If the object has worked and now fails: the last change before the failure, among the objects that it depends on. That
    * need not be the cause. Omitted if the cluster's history does not reach that far.
    */
-  readonly lastChange?: RecordedChange;
+  readonly lastChange?: PastChange;
   /** Up to three changes before `lastChange`, since the object last became ready. The latest comes first. */
-  readonly earlierChanges?: readonly RecordedChange[];
+  readonly earlierChanges?: readonly PastChange[];
   /** What the object is waiting for. */
   readonly reasons: readonly Reason[];
   /** A sentence for each command in the object's pods that was not really run. Omitted if there is none. */
