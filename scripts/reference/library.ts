@@ -10,7 +10,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
     "vitest.test vitest.ClusterFixtures jest.clusterPerTest mocha.clusterPerTest node-test.clusterPerTest",
   "Method options and results": `NamespacedOptions WaitOptions WaitSelectorOptions WaitCondition WaitPredicate
     PatchCallOptions DeleteCallOptions DiagnoseOptions SelectorInput ListOptions LogOptions FetchOptions
-    ExecOptions ExecResult WhyOptions Explanation Reason CheckOptions CheckReport Finding FixStep NamedObject UserOptions User Snapshot RestoreOptions ForkOptions StopOptions EtcdPort ContextChange`,
+    ExecOptions ExecResult WhyOptions Explanation PastChange ChangedField Reason CheckOptions CheckReport Finding FixStep NamedObject UserOptions User Snapshot RestoreOptions ForkOptions StopOptions EtcdPort ContextChange`,
   Errors: "ApiError WaitError",
   "Faults and recorded requests": `Fault FaultOptions WriteInterceptor InterceptedWrite
     RequestFault RequestSelection FaultFrequency ErrorFault ResetFault
