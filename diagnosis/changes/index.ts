@@ -37,9 +37,12 @@ interface DatedFailure {
   readonly lapse: Lapse;
   /** The time at which requests began to fail, if the object is ready. */
   readonly refusedSince?: number;
+  /** Set for `kubectl exec`, whose successes are not recorded. Only a change to what policies read suggests any. */
+  readonly isUnproven?: boolean;
 }
 
 const MAX_CHANGES = 4;
+const POLICY_INPUTS: ReadonlySet<string> = new Set(["Namespace", "NetworkPolicy", "Pod"]);
 
 /** A program that still waits for a dropped connection makes no second attempt. */
 const isLasting = (context: CheckContext, entry: RefusalEntry): boolean =>
@@ -86,7 +89,7 @@ function dateConnections(past: ClusterPast, { kind, subject, chains }: FailingSu
   const refusedSince = Math.min(...times);
   const refused = [{ from: momentOf(past, refusedSince), to: NOW }];
   const lapse = toLapse(subtract(findSpans(past, kind, subject.ref), refused));
-  return lapse && { kind, ref: subject.ref, lapse, refusedSince };
+  return lapse && { kind, ref: subject.ref, lapse, refusedSince, isUnproven: proxied.length === 0 };
 }
 
 function dateFailure(past: ClusterPast, failing: FailingSubject): DatedFailure | undefined {
@@ -129,5 +132,6 @@ export function findLastChanges(context: CheckContext, failing: FailingSubject):
       ...(helm && { helm }),
     });
   }
-  return changes.length > 0 ? { changes, isAboutRequests: refusedSince !== undefined } : undefined;
+  if (changes.length === 0 || (failure.isUnproven && !POLICY_INPUTS.has(changes[0].object.kind))) return undefined;
+  return { changes, isAboutRequests: refusedSince !== undefined };
 }

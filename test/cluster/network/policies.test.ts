@@ -47,7 +47,7 @@ describe("NetworkPolicy enforcement", () => {
     await cluster.apply(policy("deny", { podSelector: {}, policyTypes: ["Ingress", "Egress"] }));
     expect(await fetchFromPod(web)).toEqual(late);
     expect((await cluster.why("pod/client")).text).toMatch(
-      /^client cannot reach web: no NetworkPolicy allows egress to app=web on 80\/TCP \(NetworkPolicy\)\n.*deny allows nothing/,
+      /^client cannot reach web: no NetworkPolicy allows egress to app=web on 80\/TCP \(NetworkPolicy\)\n.*last change.*deny was created.*\n.*deny allows nothing/,
     );
     // the kubelet's probes come from the pod's own node
     expect(await cluster.get("pod/web")).toMatchObject({
