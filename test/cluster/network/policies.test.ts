@@ -63,7 +63,7 @@ describe("NetworkPolicy enforcement", () => {
     );
     expect(await fetchFromPod(web)).toEqual(late);
     expect((await cluster.why("pod/web")).text).toMatch(
-      /^web cannot be reached by client: no NetworkPolicy allows ingress from app=client on 80\/TCP.*\n.*deny allows nothing/,
+      /^web cannot be reached by client: no NetworkPolicy allows ingress from app=client on 80\/TCP.*\n.*last change.*\n.*deny allows nothing/,
     );
 
     await cluster.apply(
