@@ -5,7 +5,7 @@ import type { CheckContext } from "../context.js";
 import { NOW, type RevisionSet, type RevisionSpan, unite } from "./spans.js";
 
 /** An object as it was during a span. The first version in the history has the span's start 0. */
-export interface PastVersion<T = ConventionalObject> extends RevisionSpan {
+interface PastVersion<T = ConventionalObject> extends RevisionSpan {
   readonly object: T;
 }
 

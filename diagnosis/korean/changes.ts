@@ -3,7 +3,7 @@ export const KOREAN_CHANGES: Readonly<Record<string, string>> = {
     "{0}은(는) 준비되었지만 cordon 상태여서 새 파드를 받지 않습니다",
   "a drain cannot evict {0}: {1}": "드레인으로 {0}을(를) 축출할 수 없습니다: {1}",
   "the budgets {0} all select it, and an eviction allows only one":
-    "버짓 {0}이(가) 모두 이 파드를 선택하지만, 축출에는 하나만 허용됩니다",
+    "PodDisruptionBudget {0}이(가) 모두 이 파드를 선택하지만, 축출에는 하나만 허용됩니다",
   "a drain waits for {0}, which has the finalizer {1}": "드레인은 파이널라이저 {1}이(가) 있는 {0}을(를) 기다립니다",
   "a drain waits for {0}, which is terminating": "드레인은 종료 중인 {0}을(를) 기다립니다",
   "{0} more pods hold up a drain": "파드 {0}개가 더 드레인을 막고 있습니다",

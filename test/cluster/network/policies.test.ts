@@ -75,7 +75,7 @@ describe("NetworkPolicy enforcement", () => {
     // DNS queries go to kube-system, which no policy allows yet
     expect(await fetchFromPod("web")).toEqual({ ...late, stderr: "wget: bad address 'web'\n" });
     expect((await cluster.why("pod/client")).text).toMatch(
-      /^client cannot reach coredns: .* in namespace kube-system on 53\/UDP.*\n.*deny allows nothing\n.*out allows only/,
+      /^client cannot reach coredns: .* in namespace kube-system on 53\/UDP.*\n.*last change.*out was created.*\n.*deny allows nothing\n.*out allows only/,
     );
     const names = [
       {
