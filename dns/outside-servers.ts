@@ -12,7 +12,7 @@ const PRIVATE_NETWORKS = [
 const LOOPBACK_NETWORKS = ["127.0.0.0/8", "::1/128", "0.0.0.0/32"];
 
 /** The nodes' resolver is their network's gateway. */
-export const NODE_RESOLVER = API_ADDRESS;
+const NODE_RESOLVER = API_ADDRESS;
 
 /**
  * What an address says about a name server that is no pod or Service. A `private` one, such as a node-local cache, may

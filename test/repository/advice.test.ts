@@ -99,6 +99,7 @@ const NO_ADVICE = [
   "controllers/cert-manager/types.ts",
   "diagnosis/rules/real-programs.ts",
   "labs/engine/buttons.ts",
+  "labs/engine/claim-folder.ts",
   "runtimes/common/volumes.ts",
   "runtimes/local/version.ts",
   "containers/contract/config.ts",
