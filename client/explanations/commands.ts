@@ -6,7 +6,7 @@
 import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { singleQuote } from "../../api/machinery/single-quote.js";
 import { quoteForWindows } from "../../host/processes/windows-quote.js";
-import { type NamedObject, type Phrase, say, verbatim, withEffect } from "./phrase.js";
+import { type NamedObject, type Phrase, say, verbatim, withEffect, writing } from "./phrase.js";
 
 /** A shell expands a tilde only at the start of a word. */
 export const shellQuote = (word: string): string => (/^(?!~)[\w./:=@%+,~-]+$/.test(word) ? word : singleQuote(word));
@@ -52,9 +52,11 @@ const inBackticks = (line: Phrase): Phrase => ({ ...say`${"`"}${line}${"`"}`, co
 export const command = (...words: ClusterCommandWords): Phrase => inBackticks(clusterCommandLine(...words));
 
 /** Formats `kubectl VERB TYPE/NAME`. It names even the default namespace, because the user's context may have another. */
-export function kubectl(verb: string, { kind, namespace, name }: NamedObject, ...args: readonly string[]): Phrase {
+export function kubectl(verb: string, object: NamedObject, ...args: readonly string[]): Phrase {
+  const { kind, namespace, name } = object;
   const target = `${kind.toLowerCase()}/${name}`;
-  return command("kubectl", ...verb.split(" "), target, ...(namespace ? ["-n", namespace] : []), ...args);
+  const line = command("kubectl", ...verb.split(" "), target, ...(namespace ? ["-n", namespace] : []), ...args);
+  return writing({ object, verb, args }, line);
 }
 
 /**
@@ -98,17 +100,28 @@ function pipeManifest(verb: string, manifest: object): Phrase {
   return say`${print} | ${clusterCommandLine("kubectl", ...verb.split(" "), "-f", "-")}`;
 }
 
-export const kubectlWithManifest = (verb: string, manifest: object): Phrase =>
-  inBackticks(pipeManifest(verb, manifest));
-
-/** Replaces a claim only while it is Pending, so that the command erases nothing if it is pasted later or elsewhere. */
-export function kubectlReplacePending({ namespace = "", name }: NamedObject, manifest: object): Phrase {
-  const isPending = ["--for=jsonpath={.status.phase}=Pending", "--timeout=0"];
-  const guard = clusterCommandLine("kubectl", "wait", `pvc/${name}`, "-n", namespace, ...isPending);
-  return inBackticks(say`${guard} && ${pipeManifest("replace --force", manifest)}`);
+interface NamedManifest {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: { readonly namespace?: string | undefined; readonly name?: string | undefined };
 }
 
-export const kubectlCreate = (manifest: object): Phrase => kubectlWithManifest("create", manifest);
+export function kubectlWithManifest(verb: string, manifest: NamedManifest): Phrase {
+  const { namespace, name = "" } = manifest.metadata;
+  const object = { kind: manifest.kind, namespace, name };
+  return writing({ object, verb }, inBackticks(pipeManifest(verb, manifest)));
+}
+
+/** Replaces a claim only while it is Pending, so that the command erases nothing if it is pasted later or elsewhere. */
+export function kubectlReplacePending(claim: NamedObject, manifest: object): Phrase {
+  const { namespace = "", name } = claim;
+  const isPending = ["--for=jsonpath={.status.phase}=Pending", "--timeout=0"];
+  const guard = clusterCommandLine("kubectl", "wait", `pvc/${name}`, "-n", namespace, ...isPending);
+  const line = inBackticks(say`${guard} && ${pipeManifest("replace --force", manifest)}`);
+  return writing({ object: claim, verb: "replace pending" }, line);
+}
+
+export const kubectlCreate = (manifest: NamedManifest): Phrase => kubectlWithManifest("create", manifest);
 
 /** Only the deletion of pods and Jobs is ever suggested as a command. The objects must be in one namespace. */
 export function kubectlDelete(kind: "Pod" | "Job", objects: readonly Omit<NamedObject, "kind">[]): Phrase {

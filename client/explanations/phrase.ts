@@ -18,8 +18,25 @@ export interface Phrase {
   readonly command?: "cluster" | "help";
   /** Set if the phrase is a step that can cost data. The gate in `diagnosis/storage` decides whether it is shown. */
   readonly effect?: FixEffect;
+  /** Set if the phrase is a command or a step that writes an object. The gate in `diagnosis/owners` may reword it. */
+  readonly writes?: FixWrite;
+  /** The object that these steps change, if they have no command for that. */
+  readonly edits?: NamedObject;
   /** Set if the phrase's two values are parts of a fix, which a report prints apart. */
   readonly joins?: "steps" | "alternatives";
+}
+
+export interface FixWrite {
+  readonly object: NamedObject;
+  /** kubectl's verb, or `recreate` or `replace pending`. */
+  readonly verb: string;
+  /** kubectl's arguments after the object. */
+  readonly args?: readonly string[];
+  /** For `create`, the object that refers to the missing one. */
+  readonly neededBy?: NamedObject;
+  /** For `rollout undo`, the number and the pod template of the revision. */
+  readonly revision?: number;
+  readonly template?: object | undefined;
 }
 
 export interface FixEffect {
@@ -71,6 +88,21 @@ export const deletingPods = (workload: NamedObject, step: Fix): Fix => withEffec
 export const rollingOut = (workload: NamedObject, edit: Fix): Fix => withEffect({ rollsOut: workload }, edit);
 
 export const editingManifests = (edit: Fix): Fix => withEffect({ editsManifests: true }, edit);
+
+export const writing = <T extends Phrase>(writes: FixWrite, phrase: T): T => ({ ...phrase, writes });
+
+/** Marks a command or a step that creates a missing object. */
+export const creating = <T extends Phrase>(object: NamedObject, neededBy: NamedObject | undefined, phrase: T): T =>
+  writing({ object, verb: "create", neededBy }, phrase);
+
+/** Marks words that advise deleting an object and creating it again. */
+export const recreating = (object: NamedObject, step: Fix): Fix =>
+  deleting([object], writing({ object, verb: "recreate" }, step));
+
+export const editing = (object: NamedObject, steps: Fix): Fix => ({ ...steps, edits: object });
+
+/** Marks a command that protects data, which is right whoever owns the object. */
+export const protecting = ({ writes: _, ...command }: Phrase): Phrase => command;
 
 /** Wraps a string that is never translated, such as a name or an API server message. */
 export const verbatim = (text: string): Phrase => ({ english: VERBATIM_TEMPLATE, values: [text] });

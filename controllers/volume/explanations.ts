@@ -1,6 +1,7 @@
 /** Explains to `mockube why` what claims and volumes are waiting for. Pure. */
 
 import type { Features } from "../../api/kinds/releases/types.js";
+import { DEFAULT_CLASS_ANNOTATION } from "../../api/kinds/storage/storageclass/default-class.js";
 import {
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -10,7 +11,14 @@ import {
 } from "../../client/api.js";
 import { command } from "../../client/explanations/commands.js";
 import { type DecisionStatement, podRef, refOf } from "../../client/explanations/journal.js";
-import { advise, type NamedObject, type PhraseValue, say, verbatim } from "../../client/explanations/phrase.js";
+import {
+  advise,
+  type NamedObject,
+  type PhraseValue,
+  say,
+  verbatim,
+  writing,
+} from "../../client/explanations/phrase.js";
 import { USAGE } from "../../client/explanations/usage.js";
 import {
   claimClass,
@@ -33,7 +41,9 @@ const hasOnlyStaticClasses = (classes: readonly StorageClass[]): boolean =>
 
 function setDefaultClass(classes: readonly StorageClass[]): PhraseValue {
   const words = defaultClassCommand(classes);
-  return words ? command(...words) : USAGE.kindEnvironment(`\`${START_CLUSTER_WITH_STORAGE}\``);
+  if (!words) return USAGE.kindEnvironment(`\`${START_CLUSTER_WITH_STORAGE}\``);
+  const object = { kind: "StorageClass", name: findProvisioningClass(classes)?.metadata.name ?? "" };
+  return writing({ object, verb: "annotate", args: [`${DEFAULT_CLASS_ANNOTATION}=true`] }, command(...words));
 }
 
 /** Converts a claim's `namespace/name` key to a reference. */

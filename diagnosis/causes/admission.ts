@@ -8,7 +8,7 @@ import { LIMIT_RANGES } from "../../api/kinds/resources.js";
 import { NAMESPACES } from "../../client/api.js";
 import { command } from "../../client/explanations/commands.js";
 import type { ControllerDecision } from "../../client/explanations/journal.js";
-import { advise, inEnglish, say, verbatim } from "../../client/explanations/phrase.js";
+import { advise, inEnglish, say, verbatim, writing } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import type { Advice } from "../findings/advice.js";
 import { formatList, formatObject, namesOf } from "../findings/finding.js";
@@ -45,7 +45,11 @@ const adviseOnPodSecurity: AdmissionRule = (context, workload, error) => {
   const { metadata = {}, spec = { containers: [] } } = templateOf(workload) ?? {};
   const needsHost =
     evaluatePodSecurity({ level: "baseline", version }, metadata, spec, context.kinds.release).length > 0;
-  const relax = command("kubectl", "label", "namespace", namespace, `${ENFORCE_LABEL}=privileged`, "--overwrite");
+  const args = [`${ENFORCE_LABEL}=privileged`, "--overwrite"];
+  const relax = writing(
+    { object: { kind: "Namespace", name: namespace }, verb: "label", args },
+    command("kubectl", "label", "namespace", namespace, ...args),
+  );
   // What only the restricted level asks for is a matter of the security context, which any pod can set.
   const change = needsHost
     ? either(comply, advise`if they need these privileges, allow them for every pod in the namespace: ${relax}`)

@@ -23,6 +23,7 @@ import { changePodSpec, hasReadySiblings } from "../fixes/spec-change.js";
 import { describeStraySpace } from "../refusals/logins.js";
 import { adviseOnPassword, findRefusedPassword } from "./passwords.js";
 import { adviseOnProbePort } from "./probe-ports.js";
+import { withStartError } from "./start-errors.js";
 import { describeAllowedTime, describeRunTime } from "./timing.js";
 import { adviseOnUnprovenExit } from "./unproven.js";
 
@@ -199,13 +200,15 @@ const isPreviousRun = ({ status: { state } }: InspectedContainer, containerID: s
 function adviseOnOwnExit(
   context: CheckContext,
   target: InspectedContainer,
-  { exitCode, containerID, message = "" }: ContainerStateTerminated,
+  { exitCode, containerID, reason, message = "" }: ContainerStateTerminated,
   exited: Phrase,
 ): Advice {
   const { pod, container } = target;
   const isPrevious = isPreviousRun(target, containerID);
   const advice: Advice = { run: { source: "command", containerID }, failedContainer: logOf(target, { isPrevious }) };
 
+  if (reason === "StartError" && message)
+    return { ...advice, ...withStartError(exited, maskSecrets(context.informers, pod, message)) };
   const repeatsLog = container.terminationMessagePolicy === "FallbackToLogsOnError";
   const quote = repeatsLog ? "" : quoteOutput(context, pod, message);
   if (quote) return { ...advice, ...withError(exited, quote) };

@@ -146,6 +146,7 @@ function withHistory(context: CheckContext, reason: DecisionChain, advice: Advic
 }
 
 function identify({ informers }: CheckContext, reason: DecisionChain, advice: Advice): string {
+  if (advice.circleId) return advice.circleId;
   const { kind, namespace = "", name } = reason.about;
   const pod = kind === "Pod" ? informers.informer(PODS).get(namespace, name) : undefined;
   // The runs of a CronJob wait alike.

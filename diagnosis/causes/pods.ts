@@ -7,7 +7,7 @@ import type { ControllerDecision } from "../../client/explanations/journal.js";
 import { advise, incidental, type Phrase, say, withError } from "../../client/explanations/phrase.js";
 import { LAUNCHER_PREFIX } from "../../containers/contract/index.js";
 import { explainHold } from "../../kubelet/pod/hold.js";
-import { createErrorMessage, runcErrorMessage, startErrorMessage } from "../../kubelet/pod/runtime-errors.js";
+import { startErrorMessage } from "../../kubelet/pod/runtime-errors.js";
 import { findTokenOverflows, isMemoryLimitTooLow } from "../../kubelet/volume-manager/memory.js";
 import { containersOf, currentRunOf, type InspectedContainer } from "../containers/inspected.js";
 import { maskSecrets } from "../containers/secret-masking.js";
@@ -22,6 +22,7 @@ import { adviseOnExit, adviseOnKill, adviseOnMemory, adviseOnProbe, findBlocking
 import { findMismatches } from "./near-misses.js";
 import { adviseOnReference } from "./references.js";
 import { describeLookupsByPeers, withRefusals } from "./refusals.js";
+import { withStartError } from "./start-errors.js";
 
 /** Finds the first required object or key that does not exist, below a field of the pod spec. */
 const adviseOnMissingConfig = (context: CheckContext, pod: Pod, parent: string): Advice | undefined =>
@@ -42,12 +43,10 @@ function describeCoveringMount(context: CheckContext, target: InspectedContainer
 function adviseOnStartError(context: CheckContext, target: InspectedContainer, message: string): Advice {
   const { informers } = context;
   const { pod, container, field } = target;
-  const error = maskSecrets(informers, pod, message)
-    .replace(createErrorMessage(""), "")
-    .replace(runcErrorMessage(""), "");
+  const error = maskSecrets(informers, pod, message);
   const failure = {
     isFailure: true,
-    ...withError(say`container ${container.name} of ${nameOf(pod)} cannot start`, error),
+    ...withStartError(say`container ${container.name} of ${nameOf(pod)} cannot start`, error),
   };
   // The cause is on the user's machine, so no field of the pod is to blame.
   if (message.startsWith(LAUNCHER_PREFIX)) return failure;

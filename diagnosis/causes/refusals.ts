@@ -2,7 +2,7 @@
 
 import { CSI_DRIVERS } from "../../api/kinds/resources.js";
 import type { Pod } from "../../client/api.js";
-import { advise, deleting, type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
+import { advise, type Fix, type Phrase, recreating, say } from "../../client/explanations/phrase.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { isSameTarget } from "../../kubelet/containers/drivers/refusals.js";
@@ -12,7 +12,7 @@ import { containersOf, type InspectedContainer } from "../containers/inspected.j
 import type { CheckContext } from "../context.js";
 import { isRealContainer } from "../evidence/real-containers.js";
 import type { Advice } from "../findings/advice.js";
-import { nameOf } from "../findings/cause-id.js";
+import { causeIdOf, nameOf } from "../findings/cause-id.js";
 import { ifSo } from "../findings/fix-steps.js";
 import { setPodField } from "../fixes/pod-patch.js";
 import { adviseOnStuckRevision, changePodSpec } from "../fixes/spec-change.js";
@@ -80,6 +80,10 @@ function findOthers(
 const describeOther = ({ cause }: ExplainedRefusal): Phrase => say`also seen: ${cause}`;
 const describeOtherInPod = ({ cause }: ExplainedRefusal): Phrase => say`also seen in its pod: ${cause}`;
 
+/** One fix ends the wait of all pods in a circle. */
+const identifyCircle = ({ isAboutPeers, isBlocking, fix }: ExplainedRefusal): string | undefined =>
+  isAboutPeers && isBlocking && fix ? causeIdOf([fix]) : undefined;
+
 function fixFor(context: CheckContext, { pod }: InspectedContainer, refusal: ExplainedRefusal): Fix | undefined {
   if (refusal.isUncertain) return undefined;
   if (pod.status?.phase !== "Failed") return refusal.isOver ? undefined : refusal.fix;
@@ -89,7 +93,7 @@ function fixFor(context: CheckContext, { pod }: InspectedContainer, refusal: Exp
   const { ref, object } = topWorkloadOf(context.informers, pod);
   // Helm creates a hook again for each run, and other workloads replace their pods.
   if (helmHooksOf(object).length > 0 || (ref.kind !== "Job" && ref.kind !== "Pod")) return undefined;
-  return deleting([ref], advise`to run it once more, delete ${ref.kind.toLowerCase()} ${ref.name} and recreate it`);
+  return recreating(ref, advise`to run it once more, delete ${ref.kind.toLowerCase()} ${ref.name} and recreate it`);
 }
 
 /** The kubelet gives the files of a volume to the pod's fsGroup, lets that group write, and adds the program to it. */
@@ -138,6 +142,7 @@ function withOthers(
   return {
     cause: dropped ? say`${symptom}, after ${dropped.cause}` : symptom,
     facts: [...facts, ...listed],
+    circleId: circle && causeIdOf([symptom, ...facts, identifyCircle(circle)]),
     fix: fix ?? (remedy && ifSo(condition, remedy)),
   };
 }
@@ -161,6 +166,7 @@ export function withRefusals<T extends Advice>(context: CheckContext, target: In
     facts: [...explained.facts, ...recovery, symptom, ...facts, ...others.map(describeOther)],
     field: explained.field,
     danglingId: explained.danglingId ?? advice.danglingId,
+    circleId: identifyCircle(explained),
     ownerField: explained.ownerField,
     attempts: cause.count > 1 ? describeAttempts(context, cause) : undefined,
     isFailure: true,

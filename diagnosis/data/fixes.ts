@@ -73,6 +73,8 @@ export function adviseOnLeftData(scope: DataScope, group: readonly LeftData[], f
     return followRecipe(say`to give the workload that volume instead of its new one`, "move-volume", []);
   if (isReturn || isOnOtherNode(first))
     return thenSilence(advise`copy over the files that the pod still needs`, finding);
+  // A workload that may be another app has no former mount.
+  if (first.isUncertain) return storage.claim ? undefined : rebindVolume([], false);
   if (fate === "moved")
     return either(
       advise`make sure that the program uses ${replacement?.path} instead of ${old.path}`,

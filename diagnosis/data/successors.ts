@@ -79,14 +79,16 @@ function findRenamed(candidates: readonly CheckSubject[], old: MountRecord): Suc
         : isSameApp(other) && !isOtherIn(other, COMPONENT_LABELS),
     );
   if (related) return { workload: related };
+  const hasSimilarName = (other: CheckSubject): boolean =>
+    other.ref.name.includes(ref.name) || ref.name.includes(other.ref.name);
+  // Many apps share an image and a part of their name.
   const similar = newer
     .filter((other) => hasProgram(other, old))
     .find(
       (other) =>
         isSameInstance(other) ||
         isSameApp(other) ||
-        other.ref.name.includes(ref.name) ||
-        ref.name.includes(other.ref.name),
+        (hasSimilarName(other) && (hasMountPath(other, old) || !isOtherIn(other, APP_LABELS))),
     );
   return similar && { workload: similar, isUncertain: true };
 }

@@ -3,7 +3,7 @@ import { isKind } from "../../api/kinds/conventions.js";
 import type { PersistentVolumeClaim } from "../../client/api.js";
 import { kubectlPatch } from "../../client/explanations/commands.js";
 import { refOf } from "../../client/explanations/journal.js";
-import { advise, type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
+import { advise, type NamedObject, type Phrase, protecting, say } from "../../client/explanations/phrase.js";
 import { explainAutoscaler } from "../../controllers/horizontalpodautoscaler/explanations.js";
 import type { Autoscaler } from "../../controllers/horizontalpodautoscaler/plan.js";
 import { AUTOSCALERS } from "../../controllers/horizontalpodautoscaler/reconcile.js";
@@ -184,7 +184,7 @@ const findDeletedSnapshots = (context: CheckContext): Erasure[] =>
     const retain = kubectlPatch({ kind: "VolumeSnapshotContent", name }, { spec: { deletionPolicy: "Retain" } });
     const object = refOf("VolumeSnapshot", snapshot);
     const cause = say`snapshot ${object.name} is being deleted, and its files will be erased when that deletion ends (deletionPolicy Delete)`;
-    const fix = advise`before you remove what holds it up, set the deletionPolicy of its content to Retain: ${retain}`;
+    const fix = advise`before you remove what holds it up, set the deletionPolicy of its content to Retain: ${protecting(retain)}`;
     return { object, claims: [], volumes: [], cause, facts: [], fix };
   });
 

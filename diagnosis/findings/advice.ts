@@ -26,6 +26,8 @@ export interface Advice
   readonly quotesReason?: true;
   /** Set if the cause is an operation that the program was refused. */
   readonly isRefusal?: true;
+  /** Equal for the pods that wait for each other, whichever name each of them looks up. */
+  readonly circleId?: string | undefined;
   /** Set if the cause is only that mockube has stopped waiting for a program. */
   readonly isOvertaken?: true;
   /** How often and when last the operation that is the cause has failed. Only `why` prints it. */

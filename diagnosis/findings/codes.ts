@@ -107,7 +107,7 @@ export const FINDINGS = {
   SecretNotCreated: finding(["error"], "A pod waits for a Secret that a skipped program might have created."),
   Restarting: finding(
     ["error"],
-    "A container has restarted twice or more, and has not yet run much longer than the last time. Restarts that an injected fault caused do not count.",
+    "A container has restarted twice or more, and has not yet run much longer than the last time. Restarts that an injected fault caused do not count, nor does a failed operation whose cause has gone.",
   ),
   Restarted: finding(
     ["note"],
@@ -192,7 +192,7 @@ export const FINDINGS = {
   ),
   SharedClaim: finding(
     ["warning"],
-    "Two claim templates, of one StatefulSet or of two, give the same claim name. This includes a claim that the other StatefulSet has retained after a scale-down. Or two Redis servers save to one file on a claim.",
+    "Two claim templates, of one StatefulSet or of two, give the same claim name. This includes a claim that the other StatefulSet has retained after a scale-down. Or two Helm releases contain one claim, or two Redis servers save to one file on a claim.",
   ),
   InvalidAnnotation: finding(
     ["warning"],

@@ -1,5 +1,12 @@
 import { command, kubectlPatch } from "../../client/explanations/commands.js";
-import { advise, type Fix, type NamedObject, type PhraseValue, say } from "../../client/explanations/phrase.js";
+import {
+  advise,
+  creating,
+  type Fix,
+  type NamedObject,
+  type PhraseValue,
+  say,
+} from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import { objectRef } from "../findings/advice.js";
 import { formatList, formatObject } from "../findings/finding.js";
@@ -56,13 +63,14 @@ export function fixPodReference(
   { fix, hasCreator, miss, key, meant }: Dangling,
 ): Fix | undefined {
   if (hasCreator) return fix;
+  const named = objectRef(reference.kind, reference.name, subject.ref.namespace);
+  const workload = topOf(context.informers, subject);
+  const asCreation = (step: Fix | undefined): Fix | undefined => step && creating(named, workload.ref, step);
   // A claim with a similar name may have the files of another app.
   if (reference.kind === "PersistentVolumeClaim")
-    return miss ? undefined : advise`create claim ${reference.name}, and expect it to be empty`;
-  const named = objectRef(reference.kind, reference.name, subject.ref.namespace);
-  const creation = key ? addKey(context, named, key) : create(subject, reference);
+    return miss ? undefined : asCreation(advise`create claim ${reference.name}, and expect it to be empty`);
+  const creation = key ? addKey(context, named, key) : asCreation(create(subject, reference));
   if (!creation || !meant) return creation;
-  const workload = topOf(context.informers, subject);
   const isSame = ({ kind, name, keys }: NameReference): boolean =>
     kind === reference.kind && name === reference.name && (!key || keys?.includes(key) === true);
   const uses = [...new Set([reference, ...podReferences(workload).filter(isSame)].map(({ field }) => field))];
@@ -85,12 +93,14 @@ export const rebindTo = (binding: NamedObject, role: Pick<NamedObject, "kind" | 
 
 /** `rule` has the flags of `kubectl create role`. */
 export function createRole(
-  { namespace = "" }: NamedObject,
+  binding: NamedObject,
   { kind, name }: Pick<NamedObject, "kind" | "name">,
   rule: readonly string[] = ["--verb=VERB", "--resource=RESOURCE"],
 ): Fix {
-  const scope = kind === "Role" ? ["-n", namespace] : [];
-  return advise`create ${kind} ${name}: ${command("kubectl", "create", kind.toLowerCase(), name, ...scope, ...rule)}`;
+  const role = objectRef(kind, name, kind === "Role" ? binding.namespace : undefined);
+  const scope = role.namespace ? ["-n", role.namespace] : [];
+  const line = command("kubectl", "create", kind.toLowerCase(), name, ...scope, ...rule);
+  return creating(role, binding, advise`create ${kind} ${name}: ${line}`);
 }
 
 export function fixRoleReference(

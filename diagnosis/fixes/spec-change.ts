@@ -7,14 +7,16 @@ import { kubectl, kubectlDelete, kubectlPatch } from "../../client/explanations/
 import { podRef } from "../../client/explanations/journal.js";
 import {
   advise,
-  deleting,
+  editing,
   editingManifests,
   type Fix,
   type NamedObject,
   type Phrase,
+  recreating,
   rollingOut,
   say,
   withEffect,
+  writing,
 } from "../../client/explanations/phrase.js";
 import { containerStatusesOf, isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
@@ -42,11 +44,12 @@ type StuckAdvice = { readonly cause: Phrase; readonly fix: Fix };
 /** A kubectl command that changes a workload's template, without the workload's name. */
 type SetCommand = readonly [verb: string, ...args: string[]];
 
-const rollBack = (workload: NamedObject, { number }: WorkingRevision): Fix =>
-  withEffect(
-    { rollsBack: workload },
-    advise`roll back: ${kubectl("rollout undo", workload, `--to-revision=${number}`)}`,
-  );
+function rollBack(workload: NamedObject, { number, template }: WorkingRevision): Fix {
+  const verb = "rollout undo";
+  const undo = kubectl(verb, workload, `--to-revision=${number}`);
+  const step = advise`roll back: ${writing({ object: workload, verb, revision: number, template }, undo)}`;
+  return withEffect({ rollsBack: workload }, step);
+}
 
 /** The command that makes a Deployment stop its old pods before it starts new pods. */
 export const setRecreateStrategy = (deployment: NamedObject): Phrase =>
@@ -130,7 +133,7 @@ export function hasReadySiblings(informers: Informers, pod: Pod): boolean {
 
 /** For a change to an immutable field. With a volume at stake, the gate names a recipe instead. */
 export const recreate = (ref: NamedObject): Fix =>
-  deleting([ref], advise`delete ${ref.kind.toLowerCase()} ${ref.name} and create it again`);
+  recreating(ref, advise`delete ${ref.kind.toLowerCase()} ${ref.name} and create it again`);
 
 /**
  * Completes a change to the spec of a pod, or to the template of a workload. It is made in the top controller, which
@@ -150,11 +153,11 @@ export function changePodSpec(
   if (helmHooksOf(object).length > 0) return editingManifests(instruction);
   // The image is one of the few fields of a pod that can change.
   if (ref.kind === "Job" || (ref.kind === "Pod" && setCommand?.[0] !== "set image"))
-    return inSteps([instruction, recreate(ref)]);
+    return inSteps([editing(ref, instruction), recreate(ref)]);
 
   const change = setCommand
     ? advise`${instruction}: ${kubectl(setCommand[0], ref, ...setCommand.slice(1))}`
-    : instruction;
+    : editing(ref, instruction);
   if (isKind(object, "Deployment", ref.kind) && object.spec.paused)
     return inSteps([change, advise`resume the rollout: ${kubectl("rollout resume", ref)}`]);
   const pods = "ref" in target ? podsOf(informers, target).filter(isPodActive) : [target];

@@ -72,6 +72,7 @@ function listRevisions(informers: Informers, workload: CheckSubject): TemplateRe
 
 export interface WorkingRevision {
   readonly number: number;
+  readonly template: PodTemplateSpec | undefined;
   /** Whether it has the pod spec and the labels of the latest revision, as after `kubectl rollout restart`. */
   readonly hasSameSpec: boolean;
 }
@@ -99,5 +100,5 @@ export function findWorkingRevision(
     const { "pod-template-hash": _, ...labels } = template?.metadata?.labels ?? {};
     return { labels, spec: template?.spec };
   });
-  return { number: working.number, hasSameSpec: semanticEqual(before, after) };
+  return { number: working.number, template: working.template, hasSameSpec: semanticEqual(before, after) };
 }

@@ -5,6 +5,7 @@ import { KOREAN_FAULTS } from "./faults.js";
 import { KOREAN_FINDINGS } from "./findings.js";
 import { KOREAN_INJECTED } from "./injected.js";
 import { KOREAN_NETWORK } from "./network.js";
+import { KOREAN_OWNERS } from "./owners.js";
 import { KOREAN_PODS } from "./pods.js";
 import { REAL_PROGRAMS } from "./real-programs.js";
 import { KOREAN_REFERENCES } from "./references.js";
@@ -31,6 +32,7 @@ export const KOREAN: Readonly<Record<string, string>> = {
   ...KOREAN_FINDINGS,
   ...KOREAN_INJECTED,
   ...KOREAN_NETWORK,
+  ...KOREAN_OWNERS,
   ...KOREAN_PODS,
   ...KOREAN_REFERENCES,
   ...KOREAN_REFUSALS,

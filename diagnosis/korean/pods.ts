@@ -79,6 +79,8 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "a pod waits for all of its containers, except for sidecars, which are initContainers with restartPolicy: Always":
     "파드는 사이드카(restartPolicy: Always인 initContainers)를 제외한 모든 컨테이너가 끝나기를 기다립니다",
   "{0} has failed": "{0}이(가) 실패했습니다",
+  "it has restarted {0} times, and has not yet run long enough to count as recovered":
+    "{0}회 재시작했으며, 복구되었다고 볼 만큼 오래 실행되지는 않았습니다",
   "it keeps restarting ({0} restarts)": "계속 재시작됩니다 (재시작 {0}회)",
   "a controller for the signer {0} has to issue its certificate": "서명자 {0}의 컨트롤러가 인증서를 발급해야 합니다",
   "{0} cannot pull the image {1}": "{0}의 이미지 {1}을(를) 가져올 수 없습니다",

@@ -1,5 +1,6 @@
 /** The phrases about updates that were refused, or did not take effect. */
 export const KOREAN_UPDATES: Readonly<Record<string, string>> = {
+  "its reason: {0}": "거부 사유: {0}",
   "further changed fields: {0}": "그 밖에 변경된 필드: {0}개",
   "the error is about {0}": "오류가 가리키는 필드: {0}",
   "the API server dropped {0} from an update by {1} ({2})":

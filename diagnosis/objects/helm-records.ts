@@ -225,6 +225,13 @@ export function findReleaseOfHook(informers: Informers, hook: NamedObject): Helm
 export const wasUninstalled = ({ status, read }: HelmRevision): boolean =>
   status.startsWith("uninstall") || (status === "superseded" && read().description === "superseded by new release");
 
+/** An upgrade starts from the deployed revision, but the later ones may have created objects before they failed. */
+export function listCurrent(revisions: readonly HelmRevision[]): readonly HelmRevision[] {
+  if (revisions.length === 0 || wasUninstalled(revisions[0])) return [];
+  const deployed = revisions.findIndex(({ status }) => status === "deployed");
+  return revisions.slice(0, Math.max(deployed, 0) + 1);
+}
+
 /** Whether the release has not been uninstalled since. `--history-max` removes the oldest records. */
 export function isSameInstallation(informers: Informers, installation: HelmInstallation): boolean {
   const { revision } = installation;

@@ -2,13 +2,15 @@
 
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { ApiObject } from "../../client/api.js";
-import { type NamedObject, say } from "../../client/explanations/phrase.js";
+import { refOf } from "../../client/explanations/journal.js";
+import { type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { Informer } from "../../client/index.js";
 import type { ConfigObject } from "../../kubelet/pod/start-inputs.js";
 import { explainMissingBuiltIn } from "../built-ins/objects.js";
 import type { CheckContext } from "../context.js";
 import { nameFrom } from "../findings/cause-id.js";
 import { formatList } from "../findings/finding.js";
+import { hasGeneratedName, isGeneratedKind, withoutContentHash } from "../objects/generated-names.js";
 import { findSimilarNames, isTypo, isVariantOf, rankSimilar } from "../objects/similar-names.js";
 import type { CheckSubject } from "../objects/workloads.js";
 import { describeCollection } from "./collected.js";
@@ -69,6 +71,34 @@ export function namespacesWith(context: CheckContext, { kind, name }: NamedObjec
   return objects.flatMap(({ metadata }) => metadata.namespace ?? []).sort();
 }
 
+/**
+ * Lists what a generator has made under a missing object's name, with another hash or none in the reference. Those in
+ * its namespace come first. A generator without a namespace puts its object into that of the command.
+ */
+export function listGenerated(context: CheckContext, target: NamedObject): NamedObject[] {
+  const { kind } = target;
+  const informer = isGeneratedKind(kind) ? informerOf(context, kind) : undefined;
+  if (!informer) return [];
+  const wanted = withoutContentHash(target.name);
+  const near = resemblingNames(context, { ...target, name: wanted })
+    .filter((name) => hasGeneratedName({ kind, name }) && isMeantStem(wanted, withoutContentHash(name)))
+    .map((name) => ({ kind, namespace: target.namespace, name }));
+  if (near.length > 0) return near;
+  informer.addIndex("generator", ({ metadata: { name = "" } }) =>
+    hasGeneratedName({ kind, name }) ? [withoutContentHash(name)] : [],
+  );
+  return informer.byIndex("generator", wanted).map((object) => refOf(kind, object));
+}
+
+const isMeantStem = (wanted: string, stem: string): boolean => wanted === stem || isVariantOf(wanted, stem);
+
+function describeGenerated(context: CheckContext, target: NamedObject): Phrase[] {
+  const names = listGenerated(context, target).map((generated) => nameFrom(target.namespace, generated));
+  return names
+    .slice(0, MAX_SHOWN)
+    .map((name) => say`${target.kind} ${name} has the name that a kustomization's generator gives, with a hash`);
+}
+
 function gradeMiss(isSimilar: boolean, isNear: boolean): Dangling["miss"] {
   if (isNear) return "near";
   return isSimilar ? "similar" : undefined;
@@ -110,6 +140,9 @@ function explainMissing(context: CheckContext, subject: CheckSubject, target: Na
   const creator = describeCreator(context, subject, target);
   const cause = creator?.because ? say`${message}: ${creator.because}` : message;
   if (creator) return { message: cause, ...creator, hasCreator: true };
+  // A reference to the hashed name would break with the generator's next edit, so that object is not `meant`.
+  const generated = describeGenerated(context, target);
+  if (generated.length > 0) return { message, facts: generated, miss: "similar" };
   const facts = describeNearMisses(context, target, findTwinKind(context, target));
   const miss = gradeMiss(resemblingNames(context, target).length > 0, facts.length > 0);
   return { message, facts, miss, meant: findMeant(context, target) };

@@ -44,7 +44,7 @@ import { checkRestarts } from "./restarts.js";
 import { checkRewriteTarget } from "./rewrites.js";
 import { checkServiceNames } from "./service-names.js";
 import { checkAlias, checkGoverningService } from "./services.js";
-import { checkSharedClaims } from "./shared-claims.js";
+import { checkReleasesOfClaim, checkSharedClaims } from "./shared-claims.js";
 import { checkSharedDumps } from "./shared-dumps.js";
 import { checkSimulatedNeighbours } from "./simulated-images.js";
 import { checkSkipped } from "./skipped.js";
@@ -90,7 +90,10 @@ const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: 
   ...[...WORKLOADS].map(([kind, resource]) => [kind, { resource, rules: WORKLOAD_RULES }] as const),
   [
     "PersistentVolumeClaim",
-    { resource: PERSISTENT_VOLUME_CLAIMS, rules: [checkClaim, checkBoundClaim, checkFormerVolume] },
+    {
+      resource: PERSISTENT_VOLUME_CLAIMS,
+      rules: [checkClaim, checkBoundClaim, checkFormerVolume, checkReleasesOfClaim],
+    },
   ],
   ["Service", { resource: SERVICES, rules: [checkAlias, checkTargetPorts, checkServedPorts] }],
   ["Ingress", { resource: INGRESSES, rules: [checkIngressNginx, checkRewriteTarget, checkProxyRefusals] }],

@@ -19,11 +19,13 @@ import { nameOf } from "../findings/cause-id.js";
 import type { FindingContent, OwnFinding } from "../findings/finding.js";
 import { formatTimeSpan } from "../findings/sentence.js";
 import { withRollback } from "../fixes/spec-change.js";
+import { timeOf } from "../objects/fields.js";
 import { type CheckSubject, determinedField, podsOf, subjectOf } from "../objects/workloads.js";
 
 /** If a container runs for this long, the kubelet resets its restart back-off. */
 const BACKOFF_RESET_MS = 600_000;
 const MARGIN_MS = 10_000;
+const ROUNDING_MS = 2000;
 const MIN_REPORTED_RESTARTS = 2;
 const MAX_NOTES = 3;
 
@@ -68,20 +70,40 @@ export function toContent({ ref }: CheckSubject, advice: Advice & { readonly cau
   return { object: ref, field: determinedField(ref, field), isMismatch, message, facts, fix, failedContainer };
 }
 
-function findCrashLoop(context: CheckContext, subject: CheckSubject): OwnFinding[] {
-  const target = activeContainersOf(context, subject).find((each) => keepsRestarting(context, each));
-  const lastExit = target?.status.lastState?.terminated;
-  if (!lastExit) return [];
+/** Whether the program has failed on something that is there now. Its present run is then no sign of a loop. */
+const hasLostItsCause = ({ isRefusal, needsTime, run }: Advice): boolean =>
+  Boolean(isRefusal && needsTime) && run?.source === "command";
+
+/** A run that has outlasted the one before may yet be the last. Times in a status are in whole seconds. */
+function describeRestarts(context: CheckContext, target: InspectedContainer): Phrase {
+  const restarts = incidental(countOwnRestarts(context, target));
+  const { state, lastState } = target.status;
+  const lastRunMs = timeOf(lastState?.terminated?.finishedAt) - timeOf(lastState?.terminated?.startedAt);
+  const runMs = context.now() - timeOf(state?.running?.startedAt);
+  return runMs > lastRunMs + ROUNDING_MS
+    ? say`it has restarted ${restarts} times, and has not yet run long enough to count as recovered`
+    : say`it keeps restarting (${restarts} restarts)`;
+}
+
+function describeCrashLoop(context: CheckContext, subject: CheckSubject, target: InspectedContainer): OwnFinding[] {
+  const lastExit = target.status.lastState?.terminated;
+  if (!lastExit || !keepsRestarting(context, target)) return [];
   const exit = withRefusals(context, target, adviseOnExit(context, target, lastExit));
+  if (hasLostItsCause(exit)) return [];
   const advice = withRollback(context, subjectOf("Pod", target.pod), exit);
-  const facts = [
-    say`it keeps restarting (${incidental(countOwnRestarts(context, target))} restarts)`,
-    ...(advice.facts ?? []),
-  ];
+  const facts = [describeRestarts(context, target), ...(advice.facts ?? [])];
   const content = { ...toContent(subject, advice), facts, causedBy: advice.causedBy };
   return [
     { severity: "error", code: "Restarting", ...content, repeatsReasons: isExitExplained(context, subject, target) },
   ];
+}
+
+function findCrashLoop(context: CheckContext, subject: CheckSubject): OwnFinding[] {
+  const targets = activeContainersOf(context, subject).values();
+  return targets
+    .flatMap((target) => describeCrashLoop(context, subject, target))
+    .take(1)
+    .toArray();
 }
 
 /** One failure can have lasting effects: a database does not run its init scripts again. */

@@ -1,4 +1,4 @@
-/** Reports claim templates that give the same claim name. A StatefulSet uses whichever claim has that name. */
+/** Reports claim templates and Helm releases that give the same claim name. A StatefulSet uses whichever claim has that name. */
 
 import { isKind } from "../../api/kinds/conventions.js";
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
@@ -7,7 +7,9 @@ import { say } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { isOrdinalInRange, startOrdinal } from "../../controllers/statefulset/identity.js";
 import type { CheckRule } from "../context.js";
-import type { RawFinding } from "../findings/finding.js";
+import { nameFrom } from "../findings/cause-id.js";
+import { formatList, type RawFinding } from "../findings/finding.js";
+import { includesObject, isKeptByUpgrade, listCurrent, listReleases, releaseNameOf } from "../objects/helm-records.js";
 import { findClaim, findSetsByClaimPrefix } from "../objects/volumes.js";
 
 const templateNamesOf = ({ spec }: StatefulSet): string[] =>
@@ -63,4 +65,18 @@ export const checkSharedClaims: CheckRule = ({ informers }, { ref, object }) => 
     }
     return findings;
   });
+};
+
+/** Helm checks an object's owner only when a release first gets it, and not at all with `--take-ownership`. */
+export const checkReleasesOfClaim: CheckRule = ({ informers }, { ref, object }) => {
+  if (!releaseNameOf(object)) return [];
+  const names = listReleases(informers)
+    .filter((revisions) => listCurrent(revisions).some((revision) => includesObject(revision, ref)))
+    .map(([{ namespace, release }]) => nameFrom(ref.namespace, { namespace, name: release }));
+  if (names.length < 2) return [];
+  const message = say`Helm releases ${formatList(names.sort())} each contain this claim`;
+  const facts = isKeptByUpgrade(object)
+    ? []
+    : [say`Helm may delete it as soon as one of them drops it or is uninstalled`];
+  return [{ severity: "warning", code: "SharedClaim", message, facts }];
 };

@@ -4,7 +4,7 @@ import { addQuantity, formatQuantity, quantityValue } from "../../api/machinery/
 import type { PersistentVolumeClaim } from "../../client/api.js";
 import { command, formatPatch, kubectlPatch } from "../../client/explanations/commands.js";
 import { refOf } from "../../client/explanations/journal.js";
-import { advise, type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
+import { advise, type Fix, type Phrase, say, writing } from "../../client/explanations/phrase.js";
 import { migratedDriver } from "../../client/helpers/attachable-volumes.js";
 import type { Informers } from "../../client/index.js";
 import { claimClass, type StorageClass } from "../../controllers/volume/api.js";
@@ -41,7 +41,10 @@ export function expandClaims(
   const names = claims.map((claim) => claim.metadata.name ?? "");
   const patch = formatPatch({ spec: { resources: { requests: { storage: size } } } });
   const targets = ["pvc", ...names, "-n", metadata.namespace ?? ""];
-  const expand = command("kubectl", "patch", ...targets, "--type=merge", "-p", patch);
+  const args = ["--type=merge", "-p", patch];
+  // Several claims come from one template, so the first stands for all.
+  const object = refOf("PersistentVolumeClaim", claims[0]);
+  const expand = writing({ object, verb: "patch", args }, command("kubectl", "patch", ...targets, ...args));
   const allow = kubectlPatch(refOf("StorageClass", storageClass), { allowVolumeExpansion: true });
   return inSteps([
     ...(storageClass.allowVolumeExpansion ? [] : [advise`allow the class to expand volumes: ${allow}`]),

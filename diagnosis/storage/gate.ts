@@ -2,6 +2,7 @@
  * The gate that every fix passes before it is shown. It replaces each step that deletes something with a volume at stake
  * by the name of a recipe. It ignores the reclaim policy, because a fix may be pasted into another cluster.
  */
+
 import type { Pod } from "../../client/api.js";
 import { isSameObject } from "../../client/explanations/journal.js";
 import {
@@ -21,6 +22,7 @@ import { inSteps } from "../findings/fix-steps.js";
 import { listRevisionsOf, nameRevision } from "../objects/helm-records.js";
 import { claimNamesOf, claimRefOf, listClaims, refOfClaim } from "../objects/volumes.js";
 import { findWorkload, podsOf } from "../objects/workloads.js";
+import { respectOwners } from "../owners/gate.js";
 import { listDoomedVolumes } from "./fate.js";
 import { forecastReplacement, forecastTemporaryVolumes } from "./forecast.js";
 import { findRollback, listClaimsLostBy } from "./helm.js";
@@ -141,7 +143,8 @@ export function passGate(
   described?: NamedObject,
 ): GatedFix {
   const namespace = about.kind === "Namespace" ? about.name : (about.namespace ?? "");
-  const effects = listEffects(proposed);
+  const owned = respectOwners(context, proposed);
+  const effects = listEffects(owned.fix);
   const pods = effects.flatMap((effect) => listEndedPods(context, effect));
   // Replicas are alike, so the mounts of one replica are named.
   const losses = pods.map((pod) => forecastReplacement(context, pod)).find((found) => found.length > 0) ?? [];
@@ -149,11 +152,11 @@ export function passGate(
   const [temporary] = context.rehearsal ? [] : forecastTemporaryVolumes(pods);
   const byHelm = effects.flatMap((effect) => forecastRollback(context, effect));
 
-  let fix = replaceDeletions(context, proposed) as Fix;
+  let fix = replaceDeletions(context, owned.fix) as Fix;
   // Each recipe begins with the protection.
   if (!fix.effect?.recipeFor && (byHelm.length > 0 || needsProtection(context, effects, namespace)))
     fix = inSteps([protectVolumes([]), fix]);
   if (temporary) fix = inSteps([advise`copy any files that you need, because ${temporary}`, fix]);
   const warnings = [...losses, ...byHelm].map((loss) => say`beware: ${loss}`);
-  return { fix, facts: [...describeClaims(context, fix, namespace, described), ...warnings] };
+  return { fix, facts: [...owned.facts, ...describeClaims(context, fix, namespace, described), ...warnings] };
 }

@@ -13,7 +13,7 @@ import {
 } from "../../client/api.js";
 import { kubectl, kubectlCreate } from "../../client/explanations/commands.js";
 import type { ControllerDecision } from "../../client/explanations/journal.js";
-import { advise, type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
+import { advise, creating, type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { claimNames, ordinalOf } from "../../controllers/statefulset/identity.js";
@@ -131,7 +131,11 @@ function adviseOnMissingVolume(context: CheckContext, storage: ClaimStorage, nam
   return {
     cause: say`volume ${name} of claim ${ref.name} does not exist`,
     claimField: "volumeName",
-    fix: advise`create PersistentVolume ${name}; mockube knows no files of that volume, so expect it to be empty`,
+    fix: creating(
+      { kind: "PersistentVolume", name },
+      undefined,
+      advise`create PersistentVolume ${name}; mockube knows no files of that volume, so expect it to be empty`,
+    ),
   };
 }
 

@@ -1,7 +1,10 @@
-/** Names the fields of refused updates. The client has the API server's error, so the findings do not repeat it. */
+/** Names the fields of refused updates, and quotes the API server's reason unless the fix is about it. */
+
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import { stringifyLossless } from "../../api/machinery/exact.js";
+import { shorten as truncate } from "../../api/machinery/shorten.js";
 import { incidental, type NamedObject, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
+import { withoutDumps } from "../../client/helpers/error-text.js";
 import { canonicalize } from "../../server/objects/normalize.js";
 import { listAppSecrets, maskValuesOf } from "../containers/secret-masking.js";
 import type { CheckContext } from "../context.js";
@@ -20,6 +23,8 @@ import { findPrunedFields } from "./pruned-fields.js";
 const MAX_CHANGES = 5;
 const MAX_NAMED_FIELDS = 2;
 const MAX_VALUE_LENGTH = 80;
+const MAX_REASON_LENGTH = 240;
+const OBJECT_PREFIX = /^\S+ "[^"]*" is (?:invalid|forbidden): /;
 
 function hasEnded(
   context: CheckContext,
@@ -66,6 +71,13 @@ function shorten(text: string, other: string): string {
   return `${start > 0 ? "…" : ""}${text.slice(start, end)}${end < text.length ? "…" : ""}`;
 }
 
+/** The finding names the object. An error may quote a value that was refused, so that of a Secret is left out. */
+function describeReason({ informers }: CheckContext, { kind, namespace }: NamedObject, error: string): Phrase[] {
+  if (kind === "Secret") return [];
+  const reason = withoutDumps(maskValuesOf(listAppSecrets(informers, namespace), error)).replace(OBJECT_PREFIX, "");
+  return [say`its reason: ${truncate(reason.split("\n", 1)[0], MAX_REASON_LENGTH)}`];
+}
+
 function report(
   context: CheckContext,
   entry: RefusedUpdate,
@@ -103,6 +115,7 @@ function report(
   if (losesData) shown.push(...all.filter((other) => placesData(other) && isOpen(other) && !shown.includes(other)));
   const elsewhere =
     refused.length === 0 && change.fields.length > 0 ? [say`the error is about ${formatList(change.fields)}`] : [];
+  const reason = fix || isBuiltIn ? [] : describeReason(context, subject.ref, change.message);
   const finding: RawFinding = {
     // A controller of mockube has a Warning Event for it.
     severity: !isBuiltIn && isRepeating(context, entry, MIN_ATTEMPTS) ? "warning" : "note",
@@ -110,7 +123,7 @@ function report(
     object: subject.ref,
     refusedFields: named,
     message: say`the API server refused an update of ${formatList(named)} from ${update.manager || update.user} (${incidental(describeRepetitions(context, entry))})`,
-    facts: [...describeChanges(context, subject.ref, shown), ...elsewhere, ...facts],
+    facts: [...describeChanges(context, subject.ref, shown), ...elsewhere, ...reason, ...facts],
     fix,
   };
   return path.some((own) => isIgnored(finding, ignoredCodesOf(own.object))) ? [] : [finding];

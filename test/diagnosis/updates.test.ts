@@ -51,6 +51,18 @@ const found = async (cluster: Cluster, code: string) =>
 const refuse = (cluster: Cluster, object: Manifest) =>
   expect(cluster.apply(object)).rejects.toThrow(/is (invalid|forbidden)/);
 
+describe("a refused resize", () => {
+  it.each([
+    ["2Gi", /\nits reason: only dynamically provisioned pvc can be resized/],
+    ["1Mi", /\nits reason: spec.resources.requests.storage: Forbidden: field can not be less than/],
+  ])("to %s has the API server's reason", async (storage, reason) => {
+    const user = pod("user", {}, { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] });
+    const cluster = await startWith(claim(), user);
+    await refuse(cluster, claim({ resources: { requests: { storage } } }));
+    expect((await found(cluster, "RefusedUpdate"))[0].message).toMatch(reason);
+  });
+});
+
 describe("a refused update", () => {
   const secret = (token: string) => manifest("v1", "Secret", "login", { immutable: true, stringData: { token } });
   const config = (text: string) =>

@@ -2,12 +2,14 @@
  * The rule of a path's check: what the path defines is judged, and what it only names is a need. A need is an error only
  * if the input contradicts it. Everything here is pure.
  */
+
 import { groupOf } from "../../api/kinds/kind.js";
 import { KINDS } from "../../api/kinds/registry.js";
 import { compareQuantity, isQuantity } from "../../api/machinery/quantity.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { isCrd } from "../../cluster/manifests/order.js";
 import { keyOfObject } from "../../diagnosis/findings/finding.js";
+import { withoutContentHash } from "../../diagnosis/objects/generated-names.js";
 import { isVariantOf } from "../../diagnosis/objects/similar-names.js";
 import { fieldOf, listBuiltInReferences, listCustomReferences } from "./references.js";
 import { needsServerSideApply } from "./server-side.js";
@@ -99,13 +101,10 @@ export function listExpansionNeeds(revision: RenderedRevision, old: RenderedRevi
   });
 }
 
-/** The suffix that kustomize gives a generated ConfigMap or Secret: ten characters of a hash, in an alphabet of its own. */
-const CONTENT_HASH = /-[2456789bcdfghkmt]{10}$/;
-
 /** Whether the author has probably meant `defined`, which is not the object that is named. */
 function isMeantBy(need: NamedObject, defined: NamedObject): boolean {
   if (defined.kind !== need.kind) return false;
-  const name = defined.name.replace(CONTENT_HASH, "");
+  const name = withoutContentHash(defined.name);
   if (name === need.name || defined.name === need.name) return true;
   return defined.namespace === need.namespace && (isVariantOf(need.name, name) || isVariantOf(need.name, defined.name));
 }

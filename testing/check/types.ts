@@ -1,8 +1,10 @@
 /** What `mockube check PATH` is given, and what rendering makes of it. */
+
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { ClusterOptions } from "../../cluster/options/index.js";
 import type { Finding } from "../../diagnosis/findings/finding.js";
+import type { GitOpsOwner } from "../../diagnosis/objects/gitops-marks.js";
 import type { RecordedState } from "./recording/state.js";
 
 export interface PathCheckOptions {
@@ -74,9 +76,7 @@ export interface RenderedChart {
 }
 
 /** The HelmRelease or Kustomization of Flux, or the Application of Argo CD, that deploys an object. */
-export interface Owner extends NamedObject {
-  readonly kind: "HelmRelease" | "Kustomization" | "Application";
-}
+export type Owner = GitOpsOwner;
 
 /** What one revision has of an owner. */
 export interface Application {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { hasTool } from "../../support/tools.js";
 import { hasWords } from "../templates.js";
 import { BLOCKED } from "./cases/blocked.js";
 import { BUILT_INS } from "./cases/built-ins.js";
@@ -7,6 +8,7 @@ import { DETERMINED } from "./cases/determined.js";
 import { EVERYDAY } from "./cases/everyday.js";
 import { NETWORK } from "./cases/network.js";
 import { OTHERS } from "./cases/others.js";
+import { GENERATORS, HELM_RELEASES } from "./cases/owners.js";
 import { PLACEMENT } from "./cases/placement.js";
 import { RECOVERY } from "./cases/recovery.js";
 import { REFERENCES } from "./cases/references.js";
@@ -22,6 +24,8 @@ const CASES = {
   data: DATA,
   "determined values": DETERMINED,
   "everyday causes": EVERYDAY,
+  generators: GENERATORS,
+  "Helm releases": HELM_RELEASES,
   network: NETWORK,
   others: OTHERS,
   placement: PLACEMENT,
@@ -41,7 +45,8 @@ it("has a case that follows each fix in the source code", () => {
 });
 
 describe.skipIf(!canFollowAdvice).each(Object.entries(CASES))("following the advice for %s", (_, cases) => {
-  it.for(cases.map((failure) => [failure.name, failure] as const))("recovers from %s", ([, failure]) =>
-    followAdvice(failure),
+  it.skipIf(cases === HELM_RELEASES && !hasTool("helm")).for(cases.map((failure) => [failure.name, failure] as const))(
+    "recovers from %s",
+    ([, failure]) => followAdvice(failure),
   );
 });

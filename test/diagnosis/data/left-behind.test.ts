@@ -373,6 +373,17 @@ describe("each workload's view", () => {
     expect(await dataFindings(cluster)).toBe("");
   });
 
+  it.each<[string, Manifest, RegExp]>([
+    ["no volume", edited(statefulSet({ volumeMounts: [] }), ({ spec }) => delete spec.volumeClaimTemplates), /^$/],
+    ["claims of its own", statefulSet(), /^note StrandedClaim.*may be another app/s],
+  ])("is not handed to a later set with a similar name and %s", async (_, later, expected) => {
+    const cluster = await startWith([statefulSet()]);
+    await remove(cluster, "statefulset/shop");
+    await apply(cluster, renamed(later, "canary-shop"));
+    expect(await dataFindings(cluster)).toMatch(expected);
+    expect((await cluster.check({ timeoutMs: 0 })).text).not.toContain("former mount");
+  });
+
   it("follows a label into a subPathExpr", async () => {
     expect(await dataFindings(await apply(await startWith([byLabel("one")]), byLabel("two")))).toMatch(
       /^warning HiddenData.*subPath one\n.*subPath two\n/s,

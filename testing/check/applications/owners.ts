@@ -1,20 +1,17 @@
-/** Reads which HelmRelease, Kustomization or Application deploys an object, from the marks that Flux and Argo CD put on it. Pure. */
+/** Groups objects by the HelmRelease, Kustomization or Application that deploys them. Pure. */
+
 import { groupOf } from "../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { isCrd } from "../../../cluster/manifests/order.js";
 import { keyOfObject } from "../../../diagnosis/findings/finding.js";
+import {
+  FLUX_KINDS,
+  GITOPS_GROUPS,
+  gitOpsOwnerOf as ownerOf,
+  TRACKING_ID,
+} from "../../../diagnosis/objects/gitops-marks.js";
 import { fieldOf } from "../references.js";
 import type { Application, DefinedObject, Owner, RenderedRevision } from "../types.js";
-
-const GROUPS: Readonly<Record<Owner["kind"], string>> = {
-  HelmRelease: "helm.toolkit.fluxcd.io",
-  Kustomization: "kustomize.toolkit.fluxcd.io",
-  Application: "argoproj.io",
-};
-/** A HelmRelease comes first, because its objects can inherit the labels of the Kustomization that applies it. */
-const FLUX_KINDS = ["HelmRelease", "Kustomization"] as const;
-/** Its value is `[NAMESPACE_]APPLICATION:GROUP/KIND:NAMESPACE/NAME`. */
-const TRACKING_ID = "argocd.argoproj.io/tracking-id";
 
 /** For an object that has not been validated. */
 export function textOf(value: unknown, ...names: string[]): string | undefined {
@@ -22,14 +19,7 @@ export function textOf(value: unknown, ...names: string[]): string | undefined {
   return typeof text === "string" && text !== "" ? text : undefined;
 }
 
-export function ownerOf({ metadata }: ApiObject): Owner | undefined {
-  for (const kind of FLUX_KINDS) {
-    const name = textOf(metadata.labels, `${GROUPS[kind]}/name`);
-    if (name) return { kind, namespace: textOf(metadata.labels, `${GROUPS[kind]}/namespace`), name };
-  }
-  const [, namespace, name] = /^(?:([^:_]+)_)?([^:]+):/.exec(textOf(metadata.annotations, TRACKING_ID) ?? "") ?? [];
-  return name ? { kind: "Application", namespace, name } : undefined;
-}
+export { ownerOf };
 
 /** It is empty for an object without an owner. */
 export function ownerKeyOf({ object }: DefinedObject): string {
@@ -54,18 +44,21 @@ function withMetadata(item: DefinedObject, fields: ApiObject["metadata"]): Defin
 }
 
 export function withoutOwnerMarks({ object }: DefinedObject): DefinedObject["object"] {
-  const marks = [TRACKING_ID, ...FLUX_KINDS.flatMap((kind) => [`${GROUPS[kind]}/name`, `${GROUPS[kind]}/namespace`])];
+  const marks = [
+    TRACKING_ID,
+    ...FLUX_KINDS.flatMap((kind) => [`${GITOPS_GROUPS[kind]}/name`, `${GITOPS_GROUPS[kind]}/namespace`]),
+  ];
   const strip = (values: object = {}) =>
     Object.fromEntries(Object.entries(values).filter(([key]) => !marks.includes(key)));
   const { labels, annotations } = object.metadata;
   return { ...object, metadata: { ...object.metadata, labels: strip(labels), annotations: strip(annotations) } };
 }
 
-const KINDS = Object.keys(GROUPS) as Owner["kind"][];
+const KINDS = Object.keys(GITOPS_GROUPS) as Owner["kind"][];
 
 /** Returns the owner that an object defines. `known` has the keys of the owners that objects name. */
 function findDefined({ object }: DefinedObject, known: ReadonlyMap<string, unknown>): Owner | undefined {
-  const kind = KINDS.find((each) => each === object.kind && GROUPS[each] === groupOf(object.apiVersion));
+  const kind = KINDS.find((each) => each === object.kind && GITOPS_GROUPS[each] === groupOf(object.apiVersion));
   const name = textOf(object.metadata, "name");
   if (!kind || !name) return undefined;
   const owner = { kind, namespace: textOf(object.metadata, "namespace"), name };

@@ -186,8 +186,7 @@ const CONTAINERS: Failure[] = [
       ),
     ],
     object: DEPLOYMENT,
-    cause: /cannot start: error mounting .*…: not a directory$/,
-    facts: /to rootfs at "\/init\/b"/,
+    cause: /cannot start: error mounting .* to rootfs at "\/init\/b": …: not a directory$/,
   },
   {
     name: "a ConfigMap at /etc",
