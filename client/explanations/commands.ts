@@ -101,14 +101,13 @@ function pipeManifest(verb: string, manifest: object): Phrase {
 }
 
 interface NamedManifest {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: { readonly namespace?: string | undefined; readonly name?: string | undefined };
+  readonly kind?: string;
+  readonly metadata?: { readonly namespace?: string | undefined; readonly name?: string | undefined };
 }
 
-export function kubectlWithManifest(verb: string, manifest: NamedManifest): Phrase {
-  const { namespace, name = "" } = manifest.metadata;
-  const object = { kind: manifest.kind, namespace, name };
+export function kubectlWithManifest(verb: string, manifest: object): Phrase {
+  const { kind = "", metadata: { namespace, name = "" } = {} }: NamedManifest = manifest;
+  const object = { kind, namespace, name };
   return writing({ object, verb }, inBackticks(pipeManifest(verb, manifest)));
 }
 
@@ -121,7 +120,7 @@ export function kubectlReplacePending(claim: NamedObject, manifest: object): Phr
   return writing({ object: claim, verb: "replace pending" }, line);
 }
 
-export const kubectlCreate = (manifest: NamedManifest): Phrase => kubectlWithManifest("create", manifest);
+export const kubectlCreate = (manifest: object): Phrase => kubectlWithManifest("create", manifest);
 
 /** Only the deletion of pods and Jobs is ever suggested as a command. The objects must be in one namespace. */
 export function kubectlDelete(kind: "Pod" | "Job", objects: readonly Omit<NamedObject, "kind">[]): Phrase {

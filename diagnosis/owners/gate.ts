@@ -96,7 +96,7 @@ function rewordSteps(context: CheckContext, phrase: Phrase): Fix {
   const values = phrase.values.map((value) =>
     isPhrase(value) && !value.command ? rewordSteps(context, value) : value,
   );
-  const step = { ...phrase, values } as Fix;
+  const step = { ...(phrase as Fix), values };
   const marked = [step, ...values.filter(isPhrase).filter(({ command }) => command)].find(({ writes }) => writes);
   return marked?.writes ? reword(context, step, marked, marked.writes) : step;
 }

@@ -6,7 +6,7 @@ import { deployment, manifest, pod, problems, script, service, start, statefulSe
 describe("an answer", () => {
   it.each([
     ["the first of them", "nslookup shop-0.shop"],
-    ["the next of them", "nslookup shop-$(( (${HOSTNAME#shop-} + 1) % 3 )).shop"],
+    ["the next of them", "nslookup shop-$(( ($(hostname | cut -d- -f2) + 1) % 3 )).shop"],
   ])("states once that the pods wait for the name of %s", async (_, lookup) => {
     const set = edited(statefulSet(NGINX, waitingFor(lookup, "busybox:1.28")), ({ spec }) =>
       Object.assign(spec, { replicas: 3, podManagementPolicy: "Parallel" }),
