@@ -1,5 +1,8 @@
 /** Finds the tool that keeps an object as its own source says, and so refuses or undoes a change by hand. */
-import { type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
+import { findObject } from "../references/names.js";
+import { formatObject } from "../findings/finding.js";
+import { type CheckContext } from "../context.js";
+import { type NamedObject, type Phrase, say, advise, type Fix } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { hasGeneratedName } from "../objects/generated-names.js";
 import { type GitOpsOwner, gitOpsOwnerOf } from "../objects/gitops-marks.js";
@@ -12,7 +15,7 @@ import {
   listRevisionsOf,
   wasUninstalled,
 } from "../objects/helm-records.js";
-import { type CheckSubject, helmHooksOf } from "../objects/workloads.js";
+import { type CheckSubject, helmHooksOf, subjectOf } from "../objects/workloads.js";
 
 export interface ObjectOwner {
   readonly name: Phrase;
@@ -20,7 +23,17 @@ export interface ObjectOwner {
   readonly source: Phrase;
   /** What brings that change to the cluster, in the imperative. */
   readonly apply: Phrase;
+  /** Set if a changed object gets a new name, so that the old one need not be deleted. */
+  readonly renames?: true;
 }
+
+export interface OwnedObject {
+  readonly subject: CheckSubject;
+  readonly owner: ObjectOwner;
+}
+
+export const changeIn = ({ source, apply }: ObjectOwner, ref: NamedObject): Fix =>
+  advise`change ${formatObject(ref)} in ${source}, and ${apply}`;
 
 export function helmOwner(release: string): ObjectOwner {
   const name = say`Helm release ${release}`;
@@ -42,6 +55,7 @@ const GENERATOR: ObjectOwner = {
   name: say`a kustomization's generator`,
   source: say`the kustomization that generates it`,
   apply: say`apply that again`,
+  renames: true,
 };
 
 /** An object that a release has left behind keeps its annotations, but no upgrade touches it. */
@@ -51,17 +65,25 @@ function findRelease(informers: Informers, { ref, object }: CheckSubject): strin
   return revisions.find((revision) => revision.read().isUnreadable || includesObject(revision, ref))?.release;
 }
 
-/** Flux comes before Helm, which it runs itself. */
-export function findOwner(informers: Informers, subject: CheckSubject): ObjectOwner | undefined {
+const isGenerated = ({ ref, object }: CheckSubject): boolean =>
+  hasGeneratedName(ref) && !object.metadata.ownerReferences?.length;
+
+/** A HelmRelease runs Helm itself. A chart can copy the marks of the others, and a generator is a part of their source. */
+function findOwner(informers: Informers, subject: CheckSubject): ObjectOwner | undefined {
   const marked = gitOpsOwnerOf(subject.object);
+  if (marked?.kind === "HelmRelease") return gitOpsOwner(marked);
   const release = findRelease(informers, subject);
-  if (release && marked?.kind !== "HelmRelease") return helmOwner(release);
-  if (marked?.kind !== "HelmRelease" && isGenerated(subject)) return GENERATOR;
+  if (release) return helmOwner(release);
+  if (isGenerated(subject)) return GENERATOR;
   return marked && gitOpsOwner(marked);
 }
 
-const isGenerated = ({ ref, object }: CheckSubject): boolean =>
-  hasGeneratedName(ref) && !object.metadata.ownerReferences?.length;
+export function findOwnerOf(context: CheckContext, ref: NamedObject): OwnedObject | undefined {
+  const object = findObject(context, ref);
+  const subject = object && subjectOf(ref.kind, object);
+  const owner = subject && findOwner(context.informers, subject);
+  return owner && { subject, owner };
+}
 
 export interface FormerOwner {
   readonly latest: HelmRevision;

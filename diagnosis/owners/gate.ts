@@ -15,15 +15,9 @@ import {
 import type { CheckContext } from "../context.js";
 import { formatObject } from "../findings/finding.js";
 import { inSteps } from "../findings/fix-steps.js";
-import type { CheckSubject } from "../objects/workloads.js";
-import type { ObjectOwner } from "./find.js";
-import { adviseOnCreator, findOwnerOf, unlessOwnerCreates } from "./missing.js";
+import { changeIn, findOwnerOf, type OwnedObject } from "./find.js";
+import { adviseOnCreator, unlessOwnerCreates } from "./missing.js";
 import { type FieldSetting, findOtherManager, listSettings } from "./settings.js";
-
-interface OwnedObject {
-  readonly subject: CheckSubject;
-  readonly owner: ObjectOwner;
-}
 
 /** These commands replace or inspect pods, and leave what a manifest says alone. */
 const HARMLESS_VERBS = new Set(["rollout restart", "debug", "port-forward"]);
@@ -49,7 +43,7 @@ function describeEdit({ subject, owner }: OwnedObject, write: FixWrite, settings
   if (write.revision !== undefined)
     return advise`give ${object} the pod template of its revision ${write.revision} in ${source}, and ${apply}`;
   const values = DATA_KINDS.has(subject.ref.kind) ? [] : settings.filter(({ value }) => value !== undefined);
-  if (values.length === 0) return advise`change ${object} in ${source}, and ${apply}`;
+  if (values.length === 0) return changeIn(owner, subject.ref);
   return advise`set ${values.map(formatSetting).join(", ")} for ${object} in ${source}, and ${apply}`;
 }
 
@@ -74,6 +68,7 @@ function changeAtSource(context: CheckContext, owned: OwnedObject, step: Fix, co
 
 /** An object that is created by hand lacks the owner's marks, or has another field manager. */
 function recreateFromSource({ subject: { ref }, owner }: OwnedObject, { verb }: FixWrite): Fix {
+  if (owner.renames) return changeIn(owner, ref);
   const object = formatObject(ref);
   const target = verb === "replace pending" ? say`${object} if it is still Pending` : object;
   return deleting([ref], advise`delete ${target}, and ${owner.apply}, so that ${owner.name} creates it again`);

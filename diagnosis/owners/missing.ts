@@ -5,9 +5,8 @@ import { formatObject } from "../findings/finding.js";
 import { ifSo } from "../findings/fix-steps.js";
 import { hasGeneratedName, withoutContentHash } from "../objects/generated-names.js";
 import { findObject as findInRevision, wasUninstalled } from "../objects/helm-records.js";
-import { subjectOf } from "../objects/workloads.js";
-import { findObject, listGenerated } from "../references/names.js";
-import { type FormerOwner, findFormerOwner, findOwner, helmOwner, type ObjectOwner } from "./find.js";
+import { listGenerated } from "../references/names.js";
+import { type FormerOwner, findFormerOwner, changeIn, findOwnerOf, helmOwner, type ObjectOwner } from "./find.js";
 
 /** Helm refuses to take over an object that it has not created. */
 function adviseOnRelease(ref: NamedObject, { latest, holder }: FormerOwner, owner: ObjectOwner): Fix {
@@ -15,6 +14,8 @@ function adviseOnRelease(ref: NamedObject, { latest, holder }: FormerOwner, owne
   if (wasUninstalled(latest)) return advise`install ${owner.name} again, whose revision ${holder.number} had ${object}`;
   if (holder !== latest)
     return advise`bring ${object} back in ${owner.source}, which last had it in revision ${holder.number}, and ${owner.apply}`;
+  // Helm may delete a hook again as soon as it has run.
+  if (findInRevision(latest, ref)?.events) return changeIn(owner, ref);
   return advise`${owner.apply}, because ${owner.name} contains ${object}`;
 }
 
@@ -26,19 +27,11 @@ function adviseOnGenerator(context: CheckContext, ref: NamedObject, user: NamedO
   return advise`let kustomize add the hash: refer to ${ref.kind} ${name} by its generator's name, give the generator and ${formatObject(user)} the same namespace in one kustomization, and apply that again`;
 }
 
-export function findOwnerOf(context: CheckContext, ref: NamedObject) {
-  const object = findObject(context, ref);
-  const subject = object && subjectOf(ref.kind, object);
-  const owner = subject && findOwner(context.informers, subject);
-  return owner && { subject, owner };
-}
-
-/** Returns the step that takes the place of `step`, if another one creates the object. */
+/** Returns the step that takes the place of a creation, if the object has an owner that creates it. */
 export function adviseOnCreator(context: CheckContext, { object, neededBy }: FixWrite): Fix | undefined {
   const former = findFormerOwner(context.informers, object);
   if (!former) return adviseOnGenerator(context, object, neededBy);
-  const user = neededBy && findObject(context, neededBy);
-  const isOfUser = neededBy && user && findInRevision(former.latest, neededBy);
+  const isOfUser = neededBy && findInRevision(former.latest, neededBy);
   // The user's marks tell whether Flux runs the release.
   const owner = isOfUser ? findOwnerOf(context, neededBy)?.owner : undefined;
   return adviseOnRelease(object, former, owner ?? helmOwner(former.latest.release));

@@ -63,6 +63,12 @@ describe("the fix for a managed object", () => {
     expect(await fixOf(cluster, "rolebinding/reads")).toMatch(/^bring Role reader back in the chart [^`]*$/);
   });
 
+  it("does not delete an immutable object that a generator replaces under a new name", async () => {
+    const secret = manifest("v1", "Secret", "login-g5hk27bmt4", { immutable: true });
+    const cluster = await apply(await start(), secret, server(secretVariable("login-g5hk27bmt4", "token")));
+    expect(await fixOf(cluster)).toMatch(/; then change secret\/login-\w+ in the kustomization that generates it/);
+  });
+
   it.each([
     ["a generated name that is gone", "login-g5hk27bmt4", []],
     ["the hash of an earlier content", "login-g5hk27bmt4", ["login-g5hk27bmt6"]],

@@ -128,6 +128,7 @@ const HELM: Failure[] = [
   },
   {
     name: "a chart whose peers wait for their names",
+    options: { dnsPort: 0 },
     breakWith: [upgrade(HEADLESS, PEER)],
     object: "statefulset/shop",
     cause: /publishes only pods that are Ready/,
