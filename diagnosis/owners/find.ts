@@ -27,7 +27,7 @@ export interface ObjectOwner {
   readonly renames?: true;
 }
 
-export interface OwnedObject {
+export interface ManagedSubject {
   readonly subject: CheckSubject;
   readonly owner: ObjectOwner;
 }
@@ -78,7 +78,7 @@ function findOwner(informers: Informers, subject: CheckSubject): ObjectOwner | u
   return marked && gitOpsOwner(marked);
 }
 
-export function findOwnerOf(context: CheckContext, ref: NamedObject): OwnedObject | undefined {
+export function findOwnerOf(context: CheckContext, ref: NamedObject): ManagedSubject | undefined {
   const object = findObject(context, ref);
   const subject = object && subjectOf(ref.kind, object);
   const owner = subject && findOwner(context.informers, subject);

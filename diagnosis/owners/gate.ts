@@ -15,7 +15,7 @@ import {
 import type { CheckContext } from "../context.js";
 import { formatObject } from "../findings/finding.js";
 import { inSteps } from "../findings/fix-steps.js";
-import { changeIn, findOwnerOf, type OwnedObject } from "./find.js";
+import { changeIn, findOwnerOf, type ManagedSubject } from "./find.js";
 import { adviseOnCreator, unlessOwnerCreates } from "./missing.js";
 import { type FieldSetting, findOtherManager, listSettings } from "./settings.js";
 
@@ -37,7 +37,7 @@ const isReversal = ({ verb }: FixWrite, settings: readonly FieldSetting[]): bool
 
 const formatSetting = ({ path, value }: FieldSetting): string => `${path.join(".")}: ${JSON.stringify(value)}`;
 
-function describeEdit({ subject, owner }: OwnedObject, write: FixWrite, settings: readonly FieldSetting[]): Fix {
+function describeEdit({ subject, owner }: ManagedSubject, write: FixWrite, settings: readonly FieldSetting[]): Fix {
   const { source, apply } = owner;
   const object = formatObject(subject.ref);
   if (write.revision !== undefined)
@@ -47,7 +47,7 @@ function describeEdit({ subject, owner }: OwnedObject, write: FixWrite, settings
   return advise`set ${values.map(formatSetting).join(", ")} for ${object} in ${source}, and ${apply}`;
 }
 
-function changeAtSource(context: CheckContext, owned: OwnedObject, step: Fix, command: Phrase, write: FixWrite): Fix {
+function changeAtSource(context: CheckContext, owned: ManagedSubject, step: Fix, command: Phrase, write: FixWrite): Fix {
   const { subject, owner } = owned;
   const replaceCommand = (words: Fix): Fix => ({
     ...step,
@@ -67,7 +67,7 @@ function changeAtSource(context: CheckContext, owned: OwnedObject, step: Fix, co
 }
 
 /** An object that is created by hand lacks the owner's marks, or has another field manager. */
-function recreateFromSource({ subject: { ref }, owner }: OwnedObject, { verb }: FixWrite): Fix {
+function recreateFromSource({ subject: { ref }, owner }: ManagedSubject, { verb }: FixWrite): Fix {
   if (owner.renames) return changeIn(owner, ref);
   const object = formatObject(ref);
   const target = verb === "replace pending" ? say`${object} if it is still Pending` : object;
