@@ -144,7 +144,7 @@ describe("the source", () => {
 
   it("marks each piece of advice that deletes or recreates something", () => {
     const destructive = /advise`[^`]*(?<!\$\{)\b(delete|recreate|replace the)\b/g;
-    const marker = /\b(deleting|deletingPods|kubectlDelete|deleteUnready)\(/;
+    const marker = /\b(deleting|deletingPods|recreating|kubectlDelete|deleteUnready)\(/;
     const unmarked = files.flatMap((file) =>
       // A function ends at the left margin.
       read(file)
