@@ -6,7 +6,15 @@ import type { ContainerPort, Service, ServicePort } from "../../api/kinds/schema
 import { type ApiObject, ENDPOINT_SLICES, type Pod } from "../../client/api.js";
 import { formatPatch, kubectl, kubectlPatch } from "../../client/explanations/commands.js";
 import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
-import { advise, type Fix, incidental, type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
+import {
+  advise,
+  editing,
+  type Fix,
+  incidental,
+  type NamedObject,
+  type Phrase,
+  say,
+} from "../../client/explanations/phrase.js";
 import { containerStatusesOf, isPodReady } from "../../client/helpers/pod-util.js";
 import type { NetworkAddress } from "../../containers/contract/index.js";
 import { SERVICE_NAME_LABEL } from "../../controllers/endpointslice/slices.js";
@@ -154,7 +162,7 @@ export function retarget(
   const fix =
     free.length === 1
       ? setTargetPort(service, port, free[0])
-      : advise`set ${field} of ${formatObject(ref)} to ${say`one of ${formatList(free)}`}`;
+      : editing(ref, advise`set ${field} of ${formatObject(ref)} to ${say`one of ${formatList(free)}`}`);
   return ifSo(say`unless the pods should serve port ${port.targetPort}`, fix);
 }
 
