@@ -192,7 +192,7 @@ const CONTAINERS: Failure[] = [
     name: "a ConfigMap at /etc",
     breakWith: [apply(manifest("v1", "ConfigMap", "a"), mountingConfigAt("/etc"))],
     object: DEPLOYMENT,
-    cause: /cannot start: .*"\/etc\/hosts": read-only file system/,
+    cause: /cannot start: .*"\/etc\/hosts": …: read-only file system/,
   },
   {
     name: "a relative working directory",
