@@ -1,9 +1,9 @@
 /** Finds the tool that keeps an object as its own source says, and so refuses or undoes a change by hand. */
-import { findObject } from "../references/names.js";
-import { formatObject } from "../findings/finding.js";
-import { type CheckContext } from "../context.js";
-import { type NamedObject, type Phrase, say, advise, type Fix } from "../../client/explanations/phrase.js";
+
+import { advise, type Fix, type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
+import type { CheckContext } from "../context.js";
+import { formatObject } from "../findings/finding.js";
 import { hasGeneratedName } from "../objects/generated-names.js";
 import { type GitOpsOwner, gitOpsOwnerOf } from "../objects/gitops-marks.js";
 import {
@@ -16,6 +16,7 @@ import {
   wasUninstalled,
 } from "../objects/helm-records.js";
 import { type CheckSubject, helmHooksOf, subjectOf } from "../objects/workloads.js";
+import { findObject } from "../references/names.js";
 
 export interface ObjectOwner {
   readonly name: Phrase;

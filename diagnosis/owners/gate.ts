@@ -47,7 +47,13 @@ function describeEdit({ subject, owner }: ManagedSubject, write: FixWrite, setti
   return advise`set ${values.map(formatSetting).join(", ")} for ${object} in ${source}, and ${apply}`;
 }
 
-function changeAtSource(context: CheckContext, owned: ManagedSubject, step: Fix, command: Phrase, write: FixWrite): Fix {
+function changeAtSource(
+  context: CheckContext,
+  owned: ManagedSubject,
+  step: Fix,
+  command: Phrase,
+  write: FixWrite,
+): Fix {
   const { subject, owner } = owned;
   const replaceCommand = (words: Fix): Fix => ({
     ...step,

@@ -6,7 +6,7 @@ import { ifSo } from "../findings/fix-steps.js";
 import { hasGeneratedName, withoutContentHash } from "../objects/generated-names.js";
 import { findObject as findInRevision, wasUninstalled } from "../objects/helm-records.js";
 import { listGenerated } from "../references/names.js";
-import { type FormerOwner, findFormerOwner, changeIn, findOwnerOf, helmOwner, type ObjectOwner } from "./find.js";
+import { changeIn, type FormerOwner, findFormerOwner, findOwnerOf, helmOwner, type ObjectOwner } from "./find.js";
 
 /** Helm refuses to take over an object that it has not created. */
 function adviseOnRelease(ref: NamedObject, { latest, holder }: FormerOwner, owner: ObjectOwner): Fix {
