@@ -45,7 +45,7 @@ import { checkRestarts } from "./restarts.js";
 import { checkRewriteTarget } from "./rewrites.js";
 import { checkServiceNames } from "./service-names.js";
 import { checkAlias, checkGoverningService } from "./services.js";
-import { checkSharedClaims } from "./shared-claims.js";
+import { checkReleasesOfClaim, checkSharedClaims } from "./shared-claims.js";
 import { checkSharedDumps } from "./shared-dumps.js";
 import { checkSimulatedNeighbours } from "./simulated-images.js";
 import { checkSkipped } from "./skipped.js";
@@ -91,7 +91,10 @@ const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: 
   ...[...WORKLOADS].map(([kind, resource]) => [kind, { resource, rules: WORKLOAD_RULES }] as const),
   [
     "PersistentVolumeClaim",
-    { resource: PERSISTENT_VOLUME_CLAIMS, rules: [checkClaim, checkBoundClaim, checkFormerVolume] },
+    {
+      resource: PERSISTENT_VOLUME_CLAIMS,
+      rules: [checkClaim, checkBoundClaim, checkFormerVolume, checkReleasesOfClaim],
+    },
   ],
   ["Service", { resource: SERVICES, rules: [checkAlias, checkWrittenEndpoints, checkTargetPorts, checkServedPorts] }],
   ["Ingress", { resource: INGRESSES, rules: [checkIngressNginx, checkRewriteTarget, checkProxyRefusals] }],

@@ -186,14 +186,13 @@ const CONTAINERS: Failure[] = [
       ),
     ],
     object: DEPLOYMENT,
-    cause: /cannot start: error mounting .*…: not a directory$/,
-    facts: /to rootfs at "\/init\/b"/,
+    cause: /cannot start: error mounting .* to rootfs at "\/init\/b": …: not a directory$/,
   },
   {
     name: "a ConfigMap at /etc",
     breakWith: [apply(manifest("v1", "ConfigMap", "a"), mountingConfigAt("/etc"))],
     object: DEPLOYMENT,
-    cause: /cannot start: .*"\/etc\/hosts": read-only file system/,
+    cause: /cannot start: .*"\/etc\/hosts": …: read-only file system/,
   },
   {
     name: "a relative working directory",
