@@ -36,6 +36,8 @@ export interface RefusalSources {
   volumes?: (claim: PersistentVolumeClaim) => Refusal[];
   /** Judges all nodes. Returns nothing if PreFilter already rejects the pod. */
   nodes?: (pod: Pod) => Refusal[];
+  /** When a pod is due to be evicted for a taint of its node, in epoch milliseconds. */
+  evictionTime?: (pod: Pod) => number | undefined;
   /** Unlike the others, these are remembered: the latest ones that have not succeeded since. */
   connections?: () => BlockedConnection[];
 }

@@ -47,6 +47,11 @@ class TaintEvictionSchedule {
     return this.evictions.has(key);
   }
 
+  dueAtOf(pod: Pod): number | undefined {
+    const scheduled = this.evictions.get(keyOf(pod));
+    return scheduled?.uid === pod.metadata.uid ? scheduled?.dueAt : undefined;
+  }
+
   cancelIfPodGoneOrReplaced(key: string, pod: Pod | undefined): void {
     const scheduled = this.evictions.get(key);
     if (scheduled && scheduled.uid !== pod?.metadata.uid) this.cancel(key);
@@ -116,6 +121,7 @@ export const taintEvictionController: Controller = {
     const nodes: Informer<Node> = ctx.informers.informer(NODES);
     const pods: Informer<Pod> = ctx.informers.informer(PODS);
     const podsOn = indexByNode(pods);
+    ctx.journal.refusals.evictionTime = (pod) => evictions.dueAtOf(pod);
 
     const queue = createWorkQueue(ctx, {
       name: NAME,

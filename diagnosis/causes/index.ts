@@ -27,6 +27,7 @@ import { selectAwaited } from "./awaited.js";
 import { buildDecisionChains } from "./chains.js";
 import { withClaimChange } from "./claim-changes.js";
 import { isRetrying } from "./containers.js";
+import { describeStrandedPods } from "./lost-nodes.js";
 import { adviseOnFailedPod, adviseOnPod, adviseOnRetry } from "./pods.js";
 import { adviseBeforeStart } from "./references.js";
 import { withRefusals } from "./refusals.js";
@@ -166,9 +167,11 @@ function causesOf(context: CheckContext, reason: DecisionChain, above: readonly 
   const isFailure = Boolean(advice?.isFailure || reason.isFailure);
   const stated = { fix: reason.fix, ...advice, facts, cause: advice?.cause ?? reason.cause, isFailure };
   const own = isFailure ? withHistory(context, reason, stated) : stated;
-  return isFailure || deeper.length === 0
-    ? [{ ...own, id: identify(context, reason, own), reason, path }, ...(advice?.isAboutFiles ? failures : [])]
-    : deeper;
+  if (!isFailure && deeper.length > 0) return deeper;
+  // A lost node is one cause, whichever of its pods lead to it.
+  const id = identify(context, reason, own);
+  const allFacts = [...(own.facts ?? []), ...describeStrandedPods(context, path)];
+  return [{ ...own, facts: allFacts, id, reason, path }, ...(advice?.isAboutFiles ? failures : [])];
 }
 
 /** Returns each distinct root cause, starting with those that decide the fate of files, then the failures, the deepest first. */

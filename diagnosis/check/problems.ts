@@ -3,19 +3,20 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { GatewayRoute } from "../../api/kinds/gateway-api.js";
 import { escapeControlCharacters } from "../../api/kinds/text.js";
-import { SERVICES } from "../../client/api.js";
+import { NODES, SERVICES } from "../../client/api.js";
 import { refOf } from "../../client/explanations/journal.js";
 import type { NamedObject, Phrase } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { type BackendRefLookup, checkBackendRef } from "../../controllers/gateway/references.js";
 import { usedVolumes } from "../../kubelet/volume-manager/volumes.js";
 import { describeCause, findChains, findRootCauses } from "../causes/index.js";
+import { type ClaimTrouble, findClaimTrouble } from "../causes/indirect.js";
 import type { CheckContext } from "../context.js";
 import { findDataProblems } from "../data/index.js";
 import { listErasureWarnings, withErasureWarnings } from "../erasures/warnings.js";
 import { completeFinding } from "../evidence/log-excerpt.js";
 import { keyOfObject, type RawFinding } from "../findings/finding.js";
-import type { PhraseTranslator } from "../findings/sentence.js";
+import type { DecisionChain, PhraseTranslator } from "../findings/sentence.js";
 import { itemsOf } from "../objects/fields.js";
 import { withNameCache } from "../objects/similar-names.js";
 import { claimNamesOf, listClaims, listVolumes } from "../objects/volumes.js";
@@ -40,12 +41,14 @@ interface RefusedBackend {
 interface ObjectProblem {
   readonly object: NamedObject;
   readonly message: string;
+  /** The further lines of a cause, for nodes and claims. The page asks `why` about workloads. */
+  readonly facts?: readonly string[];
   /**
    * What is wrong with the storage of a bound claim. The map has room only for this word. On any other object,
    * `deleting` marks a message about the fate of files.
    */
-  readonly condition?: StorageCondition;
-  /** The backends of an Ingress or HTTPRoute that get no traffic, because the reference to them is invalid. */
+  readonly condition?: StorageCondition | ClaimTrouble["condition"];
+  /** The backends of an Ingress or HTTPRoute that get no traffic, because a reference is invalid or nothing serves it. */
   readonly refusedBackends: readonly RefusedBackend[];
 }
 
@@ -53,8 +56,10 @@ interface ObjectProblem {
 const GATEWAY_KINDS = ["Gateway", "HTTPRoute"];
 
 function refusedByIngress(context: CheckContext, subject: CheckSubject): RefusedBackend[] {
+  const isUnserved = findChains(context, subject.ref).some(({ isFailure }) => isFailure);
   return referencesOf(subject).flatMap((reference) => {
-    if (!("name" in reference) || reference.kind !== "Service" || !resolveName(context, subject, reference)) return [];
+    if (!("name" in reference) || reference.kind !== "Service") return [];
+    if (!isUnserved && !resolveName(context, subject, reference)) return [];
     const { name, port } = reference;
     return { namespace: subject.ref.namespace ?? "", name, port: port?.name || port?.number };
   });
@@ -131,6 +136,32 @@ async function findStorageProblems(
   return problems;
 }
 
+/** Adds the nodes that have failed, and the bound claims whose pods or nodes are in trouble, in the words of `why`. */
+async function markNodesAndClaims(
+  context: CheckContext,
+  translate: PhraseTranslator,
+  problems: Map<string, ObjectProblem>,
+): Promise<void> {
+  const { informers } = context;
+  function mark(object: NamedObject, chains: readonly DecisionChain[], condition?: ClaimTrouble["condition"]): void {
+    const failure = findRootCauses(context, chains).find(({ isFailure }) => isFailure);
+    if (!failure || problems.has(keyOfObject(object))) return;
+    const lines = describeCause(failure, context.now(), translate);
+    const [message, ...facts] = lines.map((line) => escapeControlCharacters(translate(line)));
+    problems.set(keyOfObject(object), { object, message, facts, refusedBackends: [], ...(condition && { condition }) });
+  }
+  for (const node of informers.informer(NODES).list()) {
+    const ref = refOf("Node", node);
+    mark(ref, findChains(context, ref));
+  }
+  for (const [i, { metadata }] of listClaims(informers).entries()) {
+    if ((i + 1) % BATCH_SIZE === 0) await nextTurn();
+    const storage = storageOf(context, metadata.namespace, metadata.name);
+    const trouble = findClaimTrouble(context, storage);
+    if (trouble) mark(storage.ref, trouble.chains, trouble.condition);
+  }
+}
+
 /** An object shows only one line, so a warning about its files takes the place of any other. The most advanced wins. */
 function markErasures(context: CheckContext, translate: PhraseTranslator, problems: Map<string, ObjectProblem>): void {
   for (const finding of listErasureWarnings(withErasureWarnings(context)).reverse()) {
@@ -163,6 +194,7 @@ export async function listProblems(context: CheckContext, translate: PhraseTrans
   const cached = withNameCache(context);
   const problems = await findStorageProblems(cached, translate);
   markErasures(context, translate, problems);
+  await markNodesAndClaims(cached, translate, problems);
   const add = (object: NamedObject, message: string, refusedBackends: readonly RefusedBackend[] = []): void => {
     if (!problems.has(keyOfObject(object))) problems.set(keyOfObject(object), { object, message, refusedBackends });
   };

@@ -40,6 +40,21 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "the API shows that only after the node monitor's grace period (nodeMonitorGracePeriodMs or --node-monitor-grace-period, 50 s by default)":
     "API에는 노드 모니터의 유예 기간이 지난 뒤에 나타납니다(nodeMonitorGracePeriodMs 또는 --node-monitor-grace-period, 기본값 50초)",
   "its kubelet is stopped": "kubelet이 멈춰 있습니다",
+  "the eviction of {0} is due in {1}": "{0}은(는) {1} 뒤에 축출됩니다",
+  "the eviction of {0} is due {1} after the node is tainted as unreachable":
+    "{0}은(는) 노드에 unreachable 테인트가 붙고 {1} 뒤에 축출됩니다",
+  "a toleration without a time limit prevents the eviction of {0}":
+    "{0}은(는) 시간 제한이 없는 톨러레이션이 있어 축출되지 않습니다",
+  "no pod is evicted while no node is Ready": "준비된 노드가 하나도 없는 동안에는 파드가 축출되지 않습니다",
+  "a StatefulSet does not replace {0} until the kubelet confirms the deletion":
+    "스테이트풀셋은 kubelet이 삭제를 확인할 때까지 {0}을(를) 교체하지 않습니다",
+  "the deletion of {0} ends only when the kubelet confirms it": "{0}의 삭제는 kubelet이 확인해야 끝납니다",
+  "the storage of {0} is tied to node {1}, so a new pod can run only there":
+    "{0}의 스토리지는 노드 {1}에 묶여 있어 새 파드도 그곳에서만 실행될 수 있습니다",
+  "the storage of {0} is tied to zone {1}, so a new pod can run only there":
+    "{0}의 스토리지는 영역 {1}에 묶여 있어 새 파드도 그곳에서만 실행될 수 있습니다",
+  "the storage of {0} is tied to zone {1}, where no other node is Ready":
+    "{0}의 스토리지는 영역 {1}에 묶여 있는데, 그곳에는 준비된 다른 노드가 없습니다",
   "a node annotation": "노드의 어노테이션",
   "it has Failed": "실패했습니다",
   "its controller creates another": "컨트롤러가 새 파드를 만들면",

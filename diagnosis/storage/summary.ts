@@ -3,7 +3,7 @@ import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/
 import { hasUserPath } from "../../client/disks/disk-identity.js";
 import { advise, joinPhrases, type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
-import { isPodActive } from "../../client/helpers/pod-util.js";
+import { isPodActive, isPodTerminal } from "../../client/helpers/pod-util.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
 import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";
 import { volumeClass } from "../../controllers/volume/api.js";
@@ -19,6 +19,7 @@ import { erasesWhenReleased } from "./fate.js";
 import type { FormerVolume } from "./former.js";
 import { describeUsage } from "./full.js";
 import { findRollback, type HelmOperation, listClaimsLostBy } from "./helm.js";
+import { listAttachedNodes, listOfflineHolders } from "./holders.js";
 import { describePlace, placeOf } from "./place.js";
 import { rebindVolume } from "./recipes.js";
 import { type ClaimStorage, isRetained, storageAbout, storageOf, usageOf } from "./record.js";
@@ -43,8 +44,10 @@ function listPaths(pod: Pod, claim: string): string[] {
   ]);
 }
 
-function describeUsers(context: CheckContext, { ref, pods, volume }: ClaimStorage): Phrase {
-  const active = pods.filter(isPodActive);
+function describeUsers(context: CheckContext, storage: ClaimStorage): Phrase {
+  const { ref, pods, volume } = storage;
+  // A pod that is being deleted has its volumes until its kubelet has stopped it.
+  const active = pods.filter((pod) => !isPodTerminal(pod));
   if (active.length > 0) {
     const names = formatList(active.map(({ metadata }) => metadata.name ?? "").sort());
     const workloads = active
@@ -54,6 +57,10 @@ function describeUsers(context: CheckContext, { ref, pods, volume }: ClaimStorag
     const paths = formatList(active.flatMap((pod) => listPaths(pod, ref.name)));
     return paths ? say`used by ${users} at ${paths}` : say`named by ${users}, but not mounted`;
   }
+  const attached = formatList(listAttachedNodes(context.informers, storage));
+  if (attached) return say`its pod is gone, but the volume is still attached to node ${attached}`;
+  const offline = listOfflineHolders(context.informers, storage).at(0)?.metadata.name;
+  if (offline) return say`no pod names it, but node ${offline} cannot report whether it is still mounted`;
   const user = findLastMount(context, ref.namespace, volume?.metadata.name)?.user.ref;
   if (!user) return say`no running pod uses it`;
   return findWorkload(context.informers, user)

@@ -12,6 +12,7 @@ import { ApiError, isNotFound } from "../../server/errors.js";
 import { explainAbsentAddon } from "../built-ins/absent-addons.js";
 import { explainMissingBuiltIn } from "../built-ins/objects.js";
 import { findChains } from "../causes/index.js";
+import { findOwnOrIndirectChains } from "../causes/indirect.js";
 import { describeClockHint } from "../causes/timers.js";
 import type { CheckContext } from "../context.js";
 import { listWarningsFor, withErasureWarnings } from "../erasures/warnings.js";
@@ -85,7 +86,7 @@ async function ask(
   const translate = translatorFor(context, await loadTranslator(language));
   const ref: NamedObject = { kind: kind.kind, ...(namespace ? { namespace } : {}), name };
   // The journal knows objects only by the names of their kinds.
-  const ownChains = findChains(context, ref).filter(
+  const ownChains = findOwnOrIndirectChains(context, ref).filter(
     ({ by }) => !isNamesake(kind) || by === "garbage-collector-controller",
   );
 
