@@ -15,7 +15,7 @@ import { ifSo, inSteps } from "../findings/fix-steps.js";
 import { locateField, patchPodSpec } from "../fixes/pod-patch.js";
 import { changePodSpec } from "../fixes/spec-change.js";
 import { reachablePorts, setTargetPort } from "../network/endpoints.js";
-import { declaredPorts, servicesSelecting } from "../objects/services.js";
+import { servicesSelecting } from "../objects/services.js";
 import { topWorkloadOf } from "../objects/workloads.js";
 import { describeIgnoredListeners } from "./ignored-settings.js";
 
@@ -24,13 +24,10 @@ const unlessServed = (port: number, change: Fix): Fix => ifSo(say`unless the ser
 
 const declares = (list: Container["ports"] = [], port: number) => list.some((other) => other.containerPort === port);
 
-/** Lists the open ports that no other container declares. No socket tells its container, so they may still be another's. */
-function listOwnPorts({ pod, container }: InspectedContainer, ports: readonly number[]) {
-  const declared = ports.filter((port) => declares(container.ports, port));
+/** Lists the open ports that must be the container's. No socket tells its container, so beside others, only a declaration does. */
+function listOwnPorts({ pod, container }: InspectedContainer, ports: readonly number[]): readonly number[] {
   const isAlone = pod.spec.containers.length === 1 && !pod.spec.initContainers?.some((init) => init.restartPolicy);
-  if (!isAlone && declared.length > 0) return { ports: declared, isCertain: true };
-  const own = ports.filter((port) => declared.includes(port) || !declares(declaredPorts(pod.spec), port));
-  return { ports: own, isCertain: isAlone };
+  return isAlone ? ports : ports.filter((port) => declares(container.ports, port));
 }
 
 /** Lists the fields, below a container, of the declaration and the probes that have a port. */
@@ -73,7 +70,7 @@ export function adviseOnProbePort(
   if (handler !== "tcpSocket" && findDatabaseImage(container.image ?? "")) return undefined;
 
   const workload = topWorkloadOf(context.informers, pod);
-  const { ports, isCertain } = listOwnPorts(target, reachablePorts(open));
+  const ports = listOwnPorts(target, reachablePorts(open));
   // A webhook may have added the container or the probe, so this looks in the template.
   const inTemplate = locateField(workload, target.field)?.value as Container | undefined;
   const fields = inTemplate ? locatePort(inTemplate, port).map((field) => `${target.field}.${field}`) : [];
@@ -81,10 +78,7 @@ export function adviseOnProbePort(
   const field = isDeclaredName ? `ports[${port}].containerPort` : `${probe}.${handler}.port`;
   const value = ports.length === 1 ? ports[0] : say`one of ${formatList(ports)}`;
   const change = advise`set ${field} of container ${container.name} in ${formatObject(workload.ref)} to ${value}`;
-  const ofOwnServer = closed ? unlessServed(closed.port, change) : change;
-  const set = isCertain
-    ? ofOwnServer
-    : ifSo(say`if container ${container.name} is meant to listen on ${value}`, change);
+  const set = closed ? unlessServed(closed.port, change) : change;
   if (ports.length > 1) return changePodSpec(context, pod, set);
   const fix = patchPodSpec(context, pod, set, fields, ports[0]);
   return inSteps([fix, ...retargetServices(context, pod, closed?.port, ports[0])]);
@@ -100,8 +94,8 @@ export function adviseOnProbeCommand(
   if (entry.kind || entry.refusal.reason !== "closed" || !entry.source.endsWith("Probe")) return undefined;
   const { endpoint, open = [] } = entry.refusal;
   const isOwn = isLoopback(endpoint.address) || endpoint.address === pod.status?.podIP;
-  const { ports, isCertain } = listOwnPorts(target, [...new Set(open.map(({ port }) => port))]);
-  if (!isOwn || !isCertain || ports.length !== 1 || ports[0] === endpoint.port) return undefined;
+  const ports = listOwnPorts(target, [...new Set(open.map(({ port }) => port))]);
+  if (!isOwn || ports.length !== 1 || ports[0] === endpoint.port) return undefined;
   if (describeIgnoredListeners(context, target).length > 0) return undefined;
   const workload = formatObject(topWorkloadOf(context.informers, pod).ref);
   const set = advise`make ${entry.source}.exec.command of container ${container.name} in ${workload} use port ${ports[0]}`;

@@ -30,7 +30,6 @@ export const KOREAN_EVERYDAY: Readonly<Record<string, string>> = {
     "ResourceQuota {0}이(가) 세는 리소스의 사용량을 줄이거나, 그 {1}을(를) 늘리세요",
   "bring the {0} requests and limits in the containers of {1} within that bound":
     "{1}에 있는 컨테이너의 {0} 요청과 제한을 그 한도에 맞추세요",
-  "if container {0} is meant to listen on {1}": "컨테이너 {0}이(가) {1}에서 수신 대기해야 한다면",
   "{0} is being deleted, and waits for its finalizer {1}": "{0}은(는) 삭제 중이며 파이널라이저 {1}을(를) 기다립니다",
   "also seen in {0}: {1}": "그 밖에 {0}에서 관찰된 것: {1}",
   "replace one of the old pods, whose anti-affinity keeps the others off its node: {0}":

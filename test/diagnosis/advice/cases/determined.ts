@@ -32,12 +32,12 @@ const VOLUME = manifest("v1", "PersistentVolume", "disk", {
     hostPath: { path: "/mnt/disk" },
   },
 });
-const beside = (sidecar: object) =>
+const beside = (sidecar: object, web: object = NGINX) =>
   deployment(
     {},
     {
       containers: [
-        { name: "web", ...NGINX, readinessProbe: { httpGet: { port: 8080 } } },
+        { name: "web", ...web, readinessProbe: { httpGet: { port: 8080 } } },
         { name: "side", ...sidecar },
       ],
     },
@@ -249,15 +249,14 @@ export const DETERMINED: Failure[] = [
     follow: [says('helm.sh/hook-weight: "-1"'), remove("job/migrate"), apply(account("migrate"), hook("migrate"))],
   },
   {
-    name: "a probe on a closed port in a pod with two containers",
-    breakWith: [apply(beside(script("sleep 1d")))],
+    name: "a probe on a closed port, where only the other container listens",
+    breakWith: [apply(beside(NGINX, script("sleep 1d")))],
     object: SHOP,
     cause: /does not listen on port 8080, only on 80$/,
-    follow: [says("if container web is meant to listen on 80"), runAll],
   },
   {
-    name: "a probe on a closed port beside a server that declares its own",
-    breakWith: [apply(beside({ image: "redis:7", ports: [{ containerPort: 6379 }] }))],
+    name: "a probe on a closed port of a container that declares an open one, beside another server",
+    breakWith: [apply(beside({ image: "redis:7" }, { ...NGINX, ports: [{ containerPort: 80 }] }))],
     object: SHOP,
     cause: /only on 80, 6379$/,
     follow: [runAll],
