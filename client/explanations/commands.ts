@@ -101,16 +101,26 @@ function pipeManifest(verb: string, manifest: object): Phrase {
 export const kubectlWithManifest = (verb: string, manifest: object): Phrase =>
   inBackticks(pipeManifest(verb, manifest));
 
-/** Replaces a claim only while it is Pending, so that the command erases nothing if it is pasted later or elsewhere. */
-export function kubectlReplacePending({ namespace = "", name }: NamedObject, manifest: object): Phrase {
+/** Runs `action` only while the claims are Pending, so that it erases nothing if it is pasted later or elsewhere. */
+function whilePending(targets: readonly string[], namespace: string, action: Phrase): Phrase {
   const isPending = ["--for=jsonpath={.status.phase}=Pending", "--timeout=0"];
-  const guard = clusterCommandLine("kubectl", "wait", `pvc/${name}`, "-n", namespace, ...isPending);
-  return inBackticks(say`${guard} && ${pipeManifest("replace --force", manifest)}`);
+  const guard = clusterCommandLine("kubectl", "wait", ...targets, "-n", namespace, ...isPending);
+  return inBackticks(say`${guard} && ${action}`);
+}
+
+export const kubectlReplacePending = ({ namespace = "", name }: NamedObject, manifest: object): Phrase =>
+  whilePending([`pvc/${name}`], namespace, pipeManifest("replace --force", manifest));
+
+/** The claims must be in one namespace. */
+export function kubectlDeletePending(claims: readonly NamedObject[]): Phrase {
+  const [{ namespace = "" }] = claims;
+  const targets = claims.map(({ name }) => `pvc/${name}`);
+  return whilePending(targets, namespace, clusterCommandLine("kubectl", "delete", ...targets, "-n", namespace));
 }
 
 export const kubectlCreate = (manifest: object): Phrase => kubectlWithManifest("create", manifest);
 
-/** Only the deletion of pods and Jobs is ever suggested as a command. The objects must be in one namespace. */
+/** Only pods and Jobs are deleted without a guard. The objects must be in one namespace. */
 export function kubectlDelete(kind: "Pod" | "Job", objects: readonly Omit<NamedObject, "kind">[]): Phrase {
   const [{ namespace = "" }] = objects;
   const targets = objects.map(({ name }) => `${kind.toLowerCase()}/${name}`);

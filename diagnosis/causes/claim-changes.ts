@@ -1,7 +1,7 @@
 /** The fixes for a claim that gets no volume, because of its StorageClass or its access modes. */
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { type PersistentVolumeClaim, STORAGE_CLASSES } from "../../client/api.js";
-import { kubectlReplacePending } from "../../client/explanations/commands.js";
+import { kubectlDeletePending, kubectlReplacePending } from "../../client/explanations/commands.js";
 import { type ControllerDecision, refOf } from "../../client/explanations/journal.js";
 import { advise, deleting, type Fix, type NamedObject, say } from "../../client/explanations/phrase.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
@@ -60,7 +60,7 @@ function changeClaim(
     .map((other) => refOf("PersistentVolumeClaim", other.claim));
   const deletion = deleting(
     alike,
-    advise`delete ${nameClaims(alike.map(({ name }) => name))}, which never had a volume, so that the StatefulSet uses its template again`,
+    advise`delete ${nameClaims(alike.map(({ name }) => name))}, which never had a volume, so that the StatefulSet uses its template again: ${kubectlDeletePending(alike)}`,
   );
   if (!isAlike(template)) return deletion;
   const setRef = refOf("StatefulSet", set);

@@ -48,8 +48,8 @@ export const KOREAN_EVERYDAY: Readonly<Record<string, string>> = {
   "set {0} to {1} in the manifest of {2}": "{2}의 매니페스트에서 {0}을(를) {1}(으)로 바꾸세요",
   "if {0} is enough for its pods": "파드에 {0}(으)로 충분하다면",
   "replace the claim, which never had a volume: {0}": "볼륨을 가진 적이 없는 이 클레임을 교체하세요: {0}",
-  "delete {0}, which never had a volume, so that the StatefulSet uses its template again":
-    "스테이트풀셋이 템플릿으로 다시 만들도록, 볼륨을 가진 적이 없는 {0}을(를) 삭제하세요",
+  "delete {0}, which never had a volume, so that the StatefulSet uses its template again: {1}":
+    "스테이트풀셋이 템플릿으로 다시 만들도록, 볼륨을 가진 적이 없는 {0}을(를) 삭제하세요: {1}",
   "the key {0}": "키 {0}",
   "if you meant {0}, name it in {1} of {2}": "{0}을(를) 뜻했다면, {2}의 {1}에 그것을 지정하세요",
 };

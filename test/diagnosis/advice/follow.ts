@@ -17,9 +17,9 @@ export const canFollowAdvice = hasTool("kubectl") && process.platform !== "win32
 /** No fix may say what it will preserve. */
 export const PROMISE = /\bkeeps? (its|their|the|your) (pods|claims|volumes|data|files)|\b(is|are|be) (kept|safe)\b/;
 
-/** No fix may run kubectl delete on anything but pods and Jobs, or change a binding, a finalizer or an Ingress's status. */
+/** No fix may run kubectl delete on anything but pods, Jobs and Pending claims, or change a binding, a finalizer or an Ingress's status. */
 export const FORBIDDEN_COMMAND =
-  /kubectl (delete (?!pod\/|job\/)|patch ingress[^`]*status|patch [^`]*(claimRef|finalizers))|--cascade/;
+  /(?<!=Pending'? --timeout=0 && )kubectl (delete (?!pod\/|job\/)|patch ingress[^`]*status|patch [^`]*(claimRef|finalizers))|--cascade/;
 
 export interface Failure {
   readonly name: string;

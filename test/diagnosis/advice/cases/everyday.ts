@@ -286,7 +286,10 @@ const REFERENCES: Failure[] = [
       deleteObject(SET),
       apply(setOfClass("standard")),
       says("delete claim data-shop-0"),
-      remove("pvc/data-shop-0"),
+      runAll,
+      advance(60),
+      // The new claim is bound, so the command must refuse to delete it.
+      (cluster, fix, text) => expect(runAll(cluster, fix, text)).rejects.toThrow(),
     ],
   },
   {
