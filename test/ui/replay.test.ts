@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { ClusterHistory, type HistoryChange } from "../../ui/history/history.js";
-import { replayStartTime, timelineStops } from "../../ui/history/moments.js";
+import { timelineStops } from "../../ui/history/moments.js";
+import { replayStartTime } from "../../ui/history/replay.js";
 import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/history/summary.js";
 import { summarizeChanges } from "../../ui/model/changes.js";
 import { waitReason } from "../../ui/model/reasons.js";
@@ -71,15 +72,35 @@ describe("the replay caption", () => {
 });
 
 describe("a replay", () => {
+  const retries = (...times: number[]) => times.map((time) => at(time, pod("old", { status: `Try${time}` })));
+  const web = { ...named("web"), kind: "Deployment", wanted: 2, ready: 2 } as const;
+  const rolling = (ready: number) => ({ ...web, ready, isRollingOut: true }) as const;
   it.each([
-    ["the first change, if there was no pause", [0, 1, 2, 3], 0],
-    ["the last series of changes", [0, 1, 20_000, 20_001, 20_002, 20_003, 20_004], 1],
+    ["the first change, if there was no pause", [at(1000, pod("a")), at(2000, pod("b"))], 0],
+    ["a rollout after a pause, even if it took one moment", [at(1000, pod("a")), at(20_000, pod("b"))], 1000],
+    ["a long series of statuses", [at(1000, pod("a")), ...retries(20_000, 21_000, 22_000, 23_000, 24_000)], 1000],
     [
       "the previous series, if the last is only a retry",
-      [0, 20_000, 20_001, 20_002, 20_003, 20_004, 60_000, 60_001],
-      0,
+      [at(1000, pod("a")), at(20_000, pod("b")), ...retries(60_000, 61_000)],
+      1000,
     ],
-  ])("begins with %s", (_, stops, begins) => expect(replayStartTime(stops)).toBe(begins));
+    [
+      "the start of a rollout that has pauses",
+      [
+        ...[at(1000, pod("a")), at(20_000, rolling(2)), at(20_000, pod("b"))],
+        ...[at(50_000, rolling(3)), at(50_000, pod("c")), at(80_000, web), { at: 80_000, key: "Pod/default/a" }],
+      ],
+      1000,
+    ],
+    [
+      "a change after a finished rollout",
+      [at(1000, rolling(2)), at(1000, pod("a")), at(2000, web), at(50_000, { ...web, ready: 1 }), at(50_000, pod("b"))],
+      2000,
+    ],
+  ])("begins with %s", (_, changes, begins) => {
+    const scene = [pod("old"), web].map((object) => [summaryKey(object), object] as const);
+    expect(replayStartTime(new ClusterHistory({ at: 0, scene, changes }), everywhere)).toBe(begins);
+  });
 
   beforeEach(() => {
     vi.useFakeTimers();

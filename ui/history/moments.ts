@@ -3,10 +3,6 @@ import type { ClusterHistory, HistoryChange } from "./history.js";
 
 /** Changes within this time are shown as one. */
 const MERGE_WINDOW_MS = 120;
-/** The minimum gap that separates two series of changes, such as two rollouts. */
-const PAUSE_MS = 10_000;
-/** The minimum number of changes in a series. Shorter series are usually image pull retries rather than rollouts. */
-const MIN_SERIES_LENGTH = 5;
 
 /**
  * Extracts the namespace from a key of the form `Kind/namespace/name`. It avoids parsing the whole key, because it runs
@@ -17,6 +13,10 @@ function namespaceOfKey(key: string): string {
   return key.slice(start, key.indexOf("/", start));
 }
 
+/** Events are left out, because they only report other changes. */
+export const isOnTimeline = (key: string, isShown: (namespace: string) => boolean): boolean =>
+  !key.startsWith("Event/") && isShown(namespaceOfKey(key));
+
 /**
  * Returns the times at which the shown namespaces changed. Changes in quick succession are merged, and get the time of
  * the last one.
@@ -24,8 +24,7 @@ function namespaceOfKey(key: string): string {
 export function findChangeTimes(changes: readonly HistoryChange[], isShown: (namespace: string) => boolean): number[] {
   const moments: number[] = [];
   for (const { at, key } of changes) {
-    // Skip Events, which only report other changes.
-    if (key.startsWith("Event/") || !isShown(namespaceOfKey(key))) continue;
+    if (!isOnTimeline(key, isShown)) continue;
     const previous = moments.at(-1);
     if (previous !== undefined && at - previous < MERGE_WINDOW_MS) moments.pop();
     moments.push(at);
@@ -41,19 +40,3 @@ export const timelineStops = (
   { startTime, changes }: ClusterHistory,
   isShown: (namespace: string) => boolean,
 ): readonly number[] => [startTime, ...findChangeTimes(changes, isShown).slice(0, -1)];
-
-/**
- * Returns the time at which a replay begins. It is the slider position just before the most recent long series of
- * changes, such as a rollout.
- */
-export function replayStartTime(stops: readonly number[]): number | undefined {
-  let seriesEnd = stops.length;
-  for (let i = stops.length - 1; i > 0; i--) {
-    const gapMs = (stops[i] as number) - (stops[i - 1] as number);
-    if (gapMs < PAUSE_MS) continue;
-    // A series begins at `i`, after a pause.
-    if (seriesEnd - i >= MIN_SERIES_LENGTH) return stops[i - 1];
-    seriesEnd = i;
-  }
-  return stops[0];
-}

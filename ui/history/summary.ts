@@ -1,4 +1,5 @@
 /** The fields of each kind that the web UI displays. */
+import type { GatewayListener } from "../../api/kinds/gateway-api.js";
 import type { ContainerPort, ServicePort } from "../../api/kinds/schema/api/core.v1.js";
 import type { EndpointPort } from "../../api/kinds/schema/api/discovery.v1.js";
 import type { NetworkPolicySpec } from "../../api/kinds/schema/api/networking.v1.js";
@@ -6,6 +7,8 @@ import type { NetworkPolicySpec } from "../../api/kinds/schema/api/networking.v1
 export interface SummaryBase {
   readonly namespace: string;
   readonly name: string;
+  readonly uid?: string;
+  readonly labels?: LabelPairs;
   /** The key of the object's controller. */
   readonly owner?: string;
   readonly deleting?: true;
@@ -43,7 +46,6 @@ export interface PodSummary extends SummaryBase {
   readonly claims: readonly string[];
   /** The keys of the ConfigMaps and Secrets that the pod uses, if there are any. */
   readonly configs?: readonly string[];
-  readonly labels?: LabelPairs;
   readonly containers: readonly ContainerSummary[];
   /** The container whose log is shown at first, unless that is the first one. */
   readonly logContainer?: string;
@@ -68,8 +70,9 @@ export interface WorkloadSummary extends SummaryBase {
   readonly claims?: readonly string[];
   /** The revision number, for a ReplicaSet that belongs to a Deployment. */
   readonly revision?: number;
-  /** The labels of the workload's pods. */
-  readonly labels?: LabelPairs;
+  readonly podLabels?: LabelPairs;
+  /** Set while the number of pods from the current template is not yet the desired one, or older pods remain. */
+  readonly isRollingOut?: true;
 }
 
 export interface NodeObjectSummary extends SummaryBase {
@@ -135,6 +138,7 @@ export interface GatewaySummary extends ConditionedSummary {
   readonly kind: "Gateway";
   readonly ip?: string;
   readonly ports: readonly number[];
+  readonly listeners?: readonly Pick<GatewayListener, "name" | "port" | "protocol" | "hostname">[];
 }
 
 /** The web UI treats an HTTPRoute as an Ingress that has parents. */
@@ -170,14 +174,12 @@ export interface PolicySummary extends SummaryBase {
 /** It has no data, so that a Secret's values reach neither the history nor the search. */
 interface ConfigSummary extends SummaryBase {
   readonly kind: "ConfigMap" | "Secret";
-  readonly labels?: LabelPairs;
 }
 
 export const CONFIG_KINDS: readonly string[] = ["ConfigMap", "Secret"];
 
 interface NamespaceSummary extends SummaryBase {
   readonly kind: "Namespace";
-  readonly labels?: LabelPairs;
 }
 
 /** The endpoints of a Service. */
@@ -197,6 +199,8 @@ export interface EventSummary extends SummaryBase {
   readonly kind: "Event";
   /** The key of the object that the Event is about. */
   readonly about: string;
+  /** The UID of that object, if the Event has it. */
+  readonly aboutUid?: string;
   readonly warning?: true;
   readonly reason: string;
   readonly message: string;

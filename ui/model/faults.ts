@@ -31,10 +31,5 @@ export function findFailingPod({ slots, wanted, ready }: WorkloadModel, hidesCau
   return { slot, category: hidesCauses ? undefined : FAULTS_BY_STATUS.get(status) };
 }
 
-/** Extracts the kubelet's message from a wait reason, such as `configmap "settings" not found`. */
-export function kubeletMessage({ slot }: FaultModel, reason = ""): string {
-  const status = slot.pod?.status ?? "";
-  // Take the text after the first ": " that follows the pod's status.
-  const [, ...details] = reason.slice(Math.max(0, reason.indexOf(status))).split(": ");
-  return details.join(": ") || status;
-}
+/** Says why a pod fails, if its failure has no category: in the words of the diagnosis, or else by its status. */
+export const describeFault = ({ slot }: FaultModel, cause = ""): string => cause || (slot.pod?.status ?? "");

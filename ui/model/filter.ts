@@ -3,10 +3,12 @@
  * slot is an existing or expected pod, and `look` is its display state. Pure.
  */
 import { keyOf, summaryKey } from "../history/summary.js";
+import type { Texts } from "../texts/index.js";
 import { parentsOf } from "./gateways.js";
 import { nodeProblem } from "./nodes.js";
 import { warningsOf } from "./problems.js";
-import { createMatcher, findExactNames, type SearchMatcher, searchTextOf, termsOf } from "./search.js";
+import { createMatcher, findExactNames, joinStateWords, type SearchMatcher, searchTextOf, termsOf } from "./search.js";
+import { listStates } from "./states.js";
 import { listViewKeys, type ViewModel } from "./view-model.js";
 import type { ShownReason } from "./wait-reasons.js";
 import type { PodSlot, WorkloadModel } from "./workloads.js";
@@ -18,6 +20,13 @@ export interface ViewFilter {
 
 const volumeKey = (name = ""): string => keyOf("PersistentVolume", "", name);
 
+/** Returns how many pods an object had before any filter, if it has now lost some. */
+const countBefore = (
+  { unfilteredCount }: { readonly unfilteredCount?: number | undefined },
+  all: readonly unknown[],
+  kept: readonly unknown[],
+): number | undefined => unfilteredCount ?? (kept.length < all.length ? all.length : undefined);
+
 /**
  * Keeps the objects with the given keys, and the workloads, Services and nodes of the given pods. With `withRelated`,
  * it also keeps their Ingresses and claims.
@@ -26,14 +35,16 @@ function keepOnly(model: ViewModel, keys: ReadonlySet<string>, { withRelated }: 
   const isKept = ({ key }: { readonly key: string }): boolean => keys.has(key);
   const services = model.services.flatMap((service) => {
     const endpoints = isKept(service) ? service.endpoints : service.endpoints.filter(isKept);
-    return isKept(service) || endpoints.length > 0 ? { ...service, endpoints } : [];
+    const unfilteredCount = countBefore(service, service.endpoints, endpoints);
+    return isKept(service) || endpoints.length > 0 ? { ...service, endpoints, unfilteredCount } : [];
   });
   const serviceKeys = new Set(services.map(({ key }) => key));
 
   const groups = model.groups.flatMap((group) => {
     const slots = group.slots.filter(isKept);
     const retainedClaims = group.retainedClaims.filter((claim) => keys.has(summaryKey(claim)));
-    return isKept(group) || slots.length > 0 ? { ...group, slots, retainedClaims } : [];
+    const unfilteredCount = countBefore(group, group.slots, slots);
+    return isKept(group) || slots.length > 0 ? { ...group, slots, retainedClaims, unfilteredCount } : [];
   });
   const usedClaims = new Set(
     groups.flatMap(({ namespace, slots }) =>
@@ -52,18 +63,20 @@ function keepOnly(model: ViewModel, keys: ReadonlySet<string>, { withRelated }: 
 
   return {
     ...model,
+    isFiltered: true,
     services,
     groups,
     gateways: model.gateways.filter((gateway) => isKept(gateway) || (withRelated && parents.has(gateway.key))),
     ingresses,
-    configs: model.configs.filter((key) => keys.has(key)),
+    unlisted: model.unlisted.filter((key) => keys.has(key)),
     volumes: {
       claims: model.volumes.claims.filter((claim) => isKept(claim) || (withRelated && usedClaims.has(claim.key))),
       unbound: model.volumes.unbound.filter(isKept),
     },
     nodes: model.nodes.flatMap((node) => {
       const pods = node.pods.filter(isKept);
-      return isKept(node) || pods.length > 0 ? { ...node, pods } : [];
+      const unfilteredCount = countBefore(node, node.pods, pods);
+      return isKept(node) || pods.length > 0 ? { ...node, pods, unfilteredCount } : [];
     }),
   };
 }
@@ -120,21 +133,11 @@ function addUsersOfStorage(keys: Set<string>, model: ViewModel): void {
   }
 }
 
-/** Adds the pods and retained claims of the workloads in `keys`. */
+/** Adds the pods and retained claims of the workloads in `keys`, which include ReplicaSets and the Jobs of CronJobs. */
 function addMembersOfWorkloads(keys: Set<string>, model: ViewModel): void {
   for (const { key, slots, retainedClaims } of model.groups) {
-    if (!keys.has(key)) continue;
-    for (const slot of slots) keys.add(slot.key);
-    for (const claim of retainedClaims) keys.add(summaryKey(claim));
-  }
-}
-
-/** Matches the names of expected pods that do not exist yet, and therefore are not in the snapshot. */
-function addExpectedPodMatches(keys: Set<string>, model: ViewModel, matches: SearchMatcher): void {
-  for (const { slots } of model.groups) {
-    for (const slot of slots) {
-      if (!slot.pod && matches(slot.key)) keys.add(slot.key);
-    }
+    for (const slot of slots) if (keys.has(key) || keys.has(slot.pod?.owner ?? key)) keys.add(slot.key);
+    if (keys.has(key)) for (const claim of retainedClaims) keys.add(summaryKey(claim));
   }
 }
 
@@ -142,16 +145,23 @@ function addExpectedPodMatches(keys: Set<string>, model: ViewModel, matches: Sea
  * Filters the model to the objects that match a search query. Also keeps the pods of those objects, and the Services,
  * Ingresses and storage of those pods.
  */
-export function filterViewModel(model: ViewModel, query: string): ViewModel {
-  if (query.trim() === "") return model;
+export function filterViewModel(model: ViewModel, typed: string, texts: Texts): ViewModel {
+  if (typed.trim() === "") return model;
+  const states = listStates(model, texts);
+  const query = joinStateWords(typed, ["not ready", texts.notReady, ...[...states.values()].flat()]);
   const viewKeys = listViewKeys(model);
   const matches = createMatcher(query, viewKeys);
   const keys = new Set<string>();
-  for (const [key, object] of model.snapshot) {
-    if (object.kind === "Event") continue;
-    // The map shows a claim's condition, such as Full, in place of its status.
-    const condition = (object.kind === "PersistentVolumeClaim" && model.problems?.get(key)?.condition) || "";
-    if (matches(key, `${searchTextOf(object, query)} ${condition}`)) keys.add(key);
+  const keysByState: string[] = [];
+  // A pod that does not exist yet has states, but is not in the snapshot.
+  for (const key of new Set([...model.snapshot.keys(), ...states.keys()])) {
+    const object = model.snapshot.get(key);
+    if (object?.kind === "Event") continue;
+    const text = object && searchTextOf(object, query);
+    if (!matches(key, text, states.get(key))) continue;
+    // The pods of a workload or Service need not be in its state.
+    if (object?.kind === "PersistentVolumeClaim" || matches(key, text)) keys.add(key);
+    else keysByState.push(key);
   }
   // Search DNS names only if the query has a dot. Otherwise, words such as "svc", "cluster" and "local" would match
   // every name.
@@ -165,7 +175,7 @@ export function filterViewModel(model: ViewModel, query: string): ViewModel {
   addPodsOfPolicies(keys, model);
   addUsersOfStorage(keys, model);
   addMembersOfWorkloads(keys, model);
-  addExpectedPodMatches(keys, model, matches);
+  for (const key of keysByState) keys.add(key);
   return { ...keepOnly(model, keys, { withRelated: true }), found };
 }
 

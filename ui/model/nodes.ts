@@ -8,6 +8,8 @@ export interface NodeModel {
   readonly name: string;
   readonly node: NodeObjectSummary | undefined;
   readonly pods: readonly { readonly key: string; readonly name: string; readonly look: PodDisplayState }[];
+  /** The number of all pods, if a filter has left some out. */
+  readonly unfilteredCount?: number | undefined;
 }
 
 /**

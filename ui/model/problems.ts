@@ -3,6 +3,7 @@ import { keyOf } from "../history/summary.js";
 import type { ReportedProblem } from "../protocol/problems.js";
 import type { IngressModel } from "./ingresses.js";
 import type { ViewModel } from "./view-model.js";
+import type { ClaimModel } from "./volumes.js";
 import type { WorkloadModel } from "./workloads.js";
 
 function withRefusedBackends(ingress: IngressModel, problem: ReportedProblem | undefined): IngressModel {
@@ -22,9 +23,14 @@ function withRefusedBackends(ingress: IngressModel, problem: ReportedProblem | u
 export function withProblems(model: ViewModel, reported: readonly ReportedProblem[]): ViewModel {
   const keyOfProblem = ({ object: { kind, namespace = "", name } }: ReportedProblem) => keyOf(kind, namespace, name);
   const problems = new Map(reported.map((problem) => [keyOfProblem(problem), problem]));
+  function withCondition(claim: ClaimModel): ClaimModel {
+    const condition = problems.get(claim.key)?.condition;
+    return condition ? { ...claim, condition } : claim;
+  }
   return {
     ...model,
     problems,
+    volumes: { ...model.volumes, claims: model.volumes.claims.map(withCondition) },
     ingresses: model.ingresses.map((ingress) => withRefusedBackends(ingress, problems.get(ingress.key))),
   };
 }
@@ -63,3 +69,7 @@ export function problemTextOf({ problems, snapshot }: ViewModel, key: string): s
   const object = snapshot.get(key);
   return problems?.get(key)?.message ?? ((object && "problem" in object && object.problem) || "");
 }
+
+/** Like `problemTextOf`, with the facts of the cause on further lines. */
+export const problemWithFactsOf = (model: ViewModel, key: string): string =>
+  [problemTextOf(model, key), ...(model.problems?.get(key)?.facts ?? [])].join("\n");

@@ -84,6 +84,10 @@ export const isHealthy = ({ reasons, findings = [] }: ObjectExplanation): boolea
 const rootCauses = (reason: ReasonSummary): ReasonSummary[] =>
   reason.below.length === 0 ? [reason] : reason.below.flatMap(rootCauses);
 
+/** Returns the first root cause, without a countdown or the name of its object. */
+export const rootCauseOf = ({ reasons }: ObjectExplanation): string =>
+  (reasons.flatMap(rootCauses).at(0)?.because ?? "").replace(/\.$/, "");
+
 /** Formats an explanation with the root cause first. Returns "" if the object is not waiting. */
 export function summarizeReasons(
   { reasons, causes = [], clockHint }: ObjectExplanation,
@@ -159,8 +163,10 @@ export function summarizeFindings({ findings = [], causes = [], text }: ObjectEx
 /** The reason that an object is waiting, prepared for display. */
 export interface WaitReason {
   readonly text: string;
-  /** The cause without the object's name, for narrow layouts. */
+  /** The first line of a failure's cause, or else what the object waits for, for narrow layouts. */
   readonly short: string;
+  /** What becomes of the pods, if the cause is their node. */
+  readonly outlook?: readonly string[];
   /** Whether the cause will not resolve by itself. */
   readonly isStuck: boolean;
   /** The pods that cause the wait, with their states when the reason was reported. */
@@ -181,12 +187,14 @@ export function waitReason(
     about?.kind === "Pod" ? keyOf("Pod", about.namespace ?? "", about.name) : [],
   );
   const [first] = allCauses;
-  const short = (first?.because ?? "").replace(/\.$/, "");
+  const failure = explained.causes?.find(({ isFailure }) => isFailure);
+  const [headline, ...facts] = failure?.message.split("\n") ?? [];
   return {
     text: summarizeReasons(explained, texts),
-    short,
+    short: headline ?? rootCauseOf(explained),
+    ...(failure && first?.about?.kind === "Node" && { outlook: facts }),
     // A failure may be retried too, but the retries do not end it.
-    isStuck: !first?.next || explained.causes?.some(({ isFailure }) => isFailure) === true,
+    isStuck: !first?.next || failure !== undefined,
     causes: [...new Set(pods)].map((pod) => [pod, podState(snapshot, pod)]),
   };
 }

@@ -59,10 +59,10 @@ function isAllowedPeer(snapshot: ClusterSnapshot, policyKey: string, key: string
   const networkPolicy = snapshot.get(policyKey);
   const object = snapshot.get(key);
   if (networkPolicy?.kind !== "NetworkPolicy" || object === undefined) return false;
-  // Only pods and workloads have both `ready` and `labels`.
-  if (!("ready" in object && "labels" in object)) return false;
+  if (object.kind !== "Pod" && !("podLabels" in object)) return false;
+  const labels = object.kind === "Pod" ? object.labels : object.podLabels;
   const { namespace, spec } = networkPolicy;
-  return object.namespace !== namespace || !matchesValidSelector(spec.podSelector ?? {}, object.labels);
+  return object.namespace !== namespace || !matchesValidSelector(spec.podSelector ?? {}, labels);
 }
 
 function classifyRelation(snapshot: ClusterSnapshot, key: string, other: string): Relation {

@@ -1,6 +1,5 @@
 /** Matches a search query against objects. Pure. */
-import { CONFIG_KINDS, type ObjectSummary, parseSummaryKey } from "../history/summary.js";
-import { nodeProblem } from "./nodes.js";
+import { type ObjectSummary, parseSummaryKey } from "../history/summary.js";
 
 /** kubectl's short names. */
 const SHORT_KINDS: ReadonlyMap<string, string> = new Map([
@@ -9,6 +8,13 @@ const SHORT_KINDS: ReadonlyMap<string, string> = new Map([
   ["Service", "svc"],
   ["StatefulSet", "sts"],
   ["Deployment", "deploy"],
+]);
+
+/** No view lists these kinds, so a search for one of the kind's names does. */
+export const UNLISTED_KINDS: ReadonlyMap<string, string> = new Map([
+  ["ConfigMap", "configmaps"],
+  ["Secret", "secrets"],
+  ["NetworkPolicy", "networkpolicy networkpolicies netpol"],
 ]);
 
 /** Controllers fill these labels with hashes and UIDs, which a part of a name can match by chance. */
@@ -50,44 +56,56 @@ function patternOf(term: string, keys: readonly string[]): RegExp {
   return new RegExp(isWholeName ? `${text}(?![a-z\\d])` : text);
 }
 
-/** Tests the object with this key, which has `text` besides its name. */
-export type SearchMatcher = (key: string, text?: string) => boolean;
+/** Tests the object with this key, which has `text` besides its name, and is in these `states`. */
+export type SearchMatcher = (key: string, text?: string, states?: readonly string[]) => boolean;
 
-/** Returns a case-insensitive predicate for objects that have every word of the query, or have it as their namespace. */
+const asOneWord = (state: string): string => state.toLowerCase().replaceAll(" ", "");
+
+/** Joins the words of each state that the query has, so that `not ready` is one term, and the same as `NotReady`. */
+export function joinStateWords(query: string, states: Iterable<string>): string {
+  const longestFirst = [...new Set(states)].filter((state) => state.includes(" ")).sort((a, b) => b.length - a.length);
+  const spaced = ` ${query.toLowerCase().replace(/[\s,]+/g, " ")} `;
+  return longestFirst.reduce((text, state) => text.replace(` ${state.toLowerCase()} `, ` ${asOneWord(state)} `), spaced);
+}
+
+/**
+ * Returns a case-insensitive predicate for objects that have every word of the query, or have it as their namespace. A
+ * state matches only from its start, so `ready` does not find `not ready`.
+ */
 export function createMatcher(query: string, keys: readonly string[]): SearchMatcher {
   const tests = termsOf(query).map((term) => ({ term, pattern: patternOf(term, keys) }));
-  return (key, text = "") => {
+  return (key, text = "", states = []) => {
     const { namespace } = parseSummaryKey(key);
     const all = [...spellingsOf(key, query.includes("/")), text.toLowerCase()].join(" ");
-    return tests.every(({ term, pattern }) => term === namespace || pattern.test(all));
+    return tests.every(
+      ({ term, pattern }) =>
+        term === namespace || pattern.test(all) || states.some((state) => asOneWord(state).startsWith(term)),
+    );
   };
 }
 
-/** Returns an object's labels or, for a Service, its selector. */
-function searchableLabelsOf(object: ObjectSummary): Readonly<Record<string, string>> | undefined {
-  if (object.kind === "Service") return object.selector;
-  return "labels" in object ? object.labels : undefined;
+/** Lists an object's labels, with those of a workload's pods and the selector of a Service. */
+function searchableLabelsOf(object: ObjectSummary): [string, string][] {
+  const selector = "selector" in object ? object.selector : undefined;
+  const podLabels = "podLabels" in object ? object.podLabels : undefined;
+  return [object.labels, podLabels, selector].flatMap((labels) => Object.entries(labels ?? {}));
 }
 
-/** Returns an object's status as `kubectl get` prints it. */
+/** Returns an object's status as `kubectl get` prints it. `NotReady` is left to the states, because it contains `ready`. */
 function statusWordOf(object: ObjectSummary): string | undefined {
   if (object.deleting) return "Terminating";
-  if (object.kind === "Node") return nodeProblem(object);
-  return "status" in object ? object.status : undefined;
+  return "status" in object && object.status !== "NotReady" ? object.status : undefined;
 }
 
-/** Joins an object's searchable fields, apart from its name, into one string. */
+/** Joins an object's searchable fields, apart from its name and its states, into one string. */
 export function searchTextOf(object: ObjectSummary, query: string): string {
-  const parts = [statusWordOf(object)];
-  // No view lists these kinds, so a search for the kind does. The plural also contains the singular.
-  if (CONFIG_KINDS.includes(object.kind)) parts.push(`${object.kind}s`);
+  const parts = [statusWordOf(object), UNLISTED_KINDS.get(object.kind)];
   if ("ip" in object) parts.push(object.ip);
   if ("storageClass" in object) parts.push(object.storageClass);
   if ("reclaimPolicy" in object) parts.push(object.reclaimPolicy);
   if (object.kind === "Pod") parts.push(object.node);
   if ("routes" in object) parts.push(...object.routes.map(({ from }) => from));
-  const labels = searchableLabelsOf(object);
-  for (const name in labels)
-    if (query.includes("=") || !GENERATED_LABEL.test(name)) parts.push(`${name}=${labels[name]}`);
+  for (const [name, value] of searchableLabelsOf(object))
+    if (query.includes("=") || !GENERATED_LABEL.test(name)) parts.push(`${name}=${value}`);
   return parts.join(" ");
 }

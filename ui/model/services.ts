@@ -25,6 +25,8 @@ export interface ServiceModel {
   readonly condition: ServiceCondition;
   /** Includes the unready pods that the Service selects, even if they have no IP address yet. */
   readonly endpoints: readonly EndpointModel[];
+  /** The number of all endpoints, if a filter has left some out. */
+  readonly unfilteredCount?: number | undefined;
 }
 
 type SliceEndpointSummary = EndpointsSummary["answers"][number];

@@ -1,6 +1,6 @@
 /** The view model of a snapshot, computed once and shared by all views. Pure. */
 import type { ClusterSnapshot } from "../history/history.js";
-import { CONFIG_KINDS, keyOf } from "../history/summary.js";
+import { keyOf } from "../history/summary.js";
 import type { ReportedProblem } from "../protocol/problems.js";
 import { buildGatewayModels, type GatewayModel } from "./gateways.js";
 import { buildIngressModels, type IngressModel } from "./ingresses.js";
@@ -8,6 +8,7 @@ import { PolicyNetwork } from "./network/network.js";
 import { withBlockedRoutes } from "./network/routes.js";
 import { listSelections, type PolicySelection } from "./network/selections.js";
 import { buildNodeModels, type NodeModel } from "./nodes.js";
+import { UNLISTED_KINDS } from "./search.js";
 import { buildServiceModels, collectDnsNames, type ServiceModel } from "./services.js";
 import { buildVolumesModel, type MeasuredVolume, type VolumesModel } from "./volumes.js";
 import { buildWorkloadModels, type WorkloadModel } from "./workloads.js";
@@ -23,8 +24,8 @@ export interface ViewModel {
   readonly nodes: readonly NodeModel[];
   readonly network: PolicyNetwork;
   readonly policies: readonly PolicySelection[];
-  /** The keys of the ConfigMaps and Secrets. */
-  readonly configs: readonly string[];
+  /** The keys of the objects that no view lists, so that only a filter does. */
+  readonly unlisted: readonly string[];
   /** The images that placeholders stand in for, by pod key. */
   readonly placeholders?: ReadonlyMap<string, readonly string[]>;
   /** Each pod's DNS names, by pod key. */
@@ -35,6 +36,8 @@ export interface ViewModel {
   readonly problems?: ReadonlyMap<string, ReportedProblem>;
   /** The keys of the objects whose exact name or address is in the search. Set by `filterViewModel`. */
   readonly found?: ReadonlySet<string>;
+  /** Set by the filters. */
+  readonly isFiltered?: boolean;
   /** Set while the list of volumes is shown, once the server has measured them. */
   readonly usage?: readonly MeasuredVolume[];
   /** Set by `modelWithoutCauses`. */
@@ -55,9 +58,9 @@ export function buildViewModel(snapshot: ClusterSnapshot, isShown: (namespace: s
   const services = buildServiceModels(snapshot, isShown);
   const network = new PolicyNetwork(snapshot);
   const ingresses = withBlockedRoutes(buildIngressModels(snapshot, isShown), snapshot, network);
-  const configs: string[] = [];
+  const unlisted: string[] = [];
   for (const [key, { kind, namespace }] of snapshot)
-    if (CONFIG_KINDS.includes(kind) && isShown(namespace)) configs.push(key);
+    if (UNLISTED_KINDS.has(kind) && isShown(namespace)) unlisted.push(key);
   return {
     snapshot,
     gateways: buildGatewayModels(snapshot, isShown, ingresses),
@@ -68,7 +71,7 @@ export function buildViewModel(snapshot: ClusterSnapshot, isShown: (namespace: s
     nodes: buildNodeModels(snapshot, isShown),
     network,
     policies: listSelections(network, isShown),
-    configs,
+    unlisted,
     dnsNames: collectDnsNames(services),
   };
 }

@@ -4,6 +4,8 @@
  */
 import type { ClusterSnapshot } from "../history/history.js";
 import { type ClaimSummary, keyOf, parseSummaryKey, type VolumeSummary } from "../history/summary.js";
+import type { ClaimCondition } from "../protocol/problems.js";
+import type { Texts } from "../texts/index.js";
 
 export interface ClaimModel {
   readonly key: string;
@@ -12,6 +14,8 @@ export interface ClaimModel {
   readonly status: string;
   /** Whether it is pending only because its StorageClass binds it when a pod uses it. */
   readonly waitsForPod: boolean;
+  /** What the diagnosis finds wrong with a bound claim. Set by `withProblems`. */
+  readonly condition?: ClaimCondition | undefined;
   /** The keys of the pods that use the claim. */
   readonly pods: readonly string[];
 }
@@ -50,6 +54,12 @@ function sortNaturally<T>(items: readonly T[], nameOf: (item: T) => string): T[]
 
 export const statusOf = ({ deleting, status }: ClaimSummary | VolumeSummary): string =>
   deleting ? "Terminating" : status;
+
+/** A bound claim with a problem goes by that problem, because its phase would look healthy. */
+export function claimStateLabel({ status, condition }: Pick<ClaimModel, "status" | "condition">, texts: Texts): string {
+  if (status !== "Bound") return status;
+  return condition ? texts.claimConditions[condition] : texts.bound;
+}
 
 function bindsOnFirstUse(snapshot: ClusterSnapshot, { storageClass = "" }: ClaimSummary): boolean {
   const classSummary = snapshot.get(keyOf("StorageClass", "", storageClass));

@@ -33,10 +33,7 @@ export const recordedReasonsAt = (
   moment = Number.POSITIVE_INFINITY,
 ): WaitReasons => records.findLast(({ at }) => at <= moment)?.waitReasons ?? NONE;
 
-export interface ShownReason {
-  readonly text: string;
-  readonly short: string;
-  readonly isStuck: boolean;
+export interface ShownReason extends Omit<WaitReason, "causes"> {
   /** Whether the objects have changed since the server reported this reason. */
   readonly isOld: boolean;
 }
@@ -56,8 +53,8 @@ export function reasonsAt(
     moment === undefined ? undefined : new Set(findWaitingKeys(buildWorkloadModels(snapshot, () => true)));
   for (const [key, reason] of recordedReasonsAt(records, moment)) {
     const isOld = isOutdated(reason, snapshot) || waiting?.has(key) === false;
-    if (!isOld || moment === undefined)
-      shown.set(key, { text: reason.text, short: reason.short, isStuck: reason.isStuck, isOld });
+    const { causes: _, ...stated } = reason;
+    if (!isOld || moment === undefined) shown.set(key, { ...stated, isOld });
   }
   return shown;
 }

@@ -36,6 +36,8 @@ export interface WorkloadModel {
   readonly wanted: number | undefined;
   readonly ready: number;
   readonly slots: readonly PodSlot[];
+  /** The number of all slots, if a filter has left some out. */
+  readonly unfilteredCount?: number | undefined;
   /** Claims of pods that the StatefulSet no longer has. */
   readonly retainedClaims: readonly ClaimSummary[];
 }
@@ -160,7 +162,8 @@ export function buildWorkloadModels(
   return groups.sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
 }
 
-const isSettled = ({ look }: PodSlot): boolean => look === "ready" || look === "ended";
+/** A pod stays Ready for a while after its node has stopped. */
+const isSettled = ({ look, nodeTrouble }: PodSlot): boolean => (look === "ready" && !nodeTrouble) || look === "ended";
 
 /**
  * Returns the keys of the objects that may be blocked: workloads with missing or unready pods, and unready standalone

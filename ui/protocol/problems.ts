@@ -1,10 +1,15 @@
 /** Types for the responses of the diagnosis's routes. */
+
+/** What is wrong with a bound claim. */
+export type ClaimCondition = "full" | "deleting" | "unreachable" | "shared" | "nodeDown" | "blocksPod";
+
 /** An item in the response to `GET /mockube/problems`. */
 export interface ReportedProblem {
   readonly object: { readonly kind: string; readonly namespace?: string; readonly name: string };
   readonly message: string;
-  /** What is wrong with the storage of a bound claim. */
-  readonly condition?: "full" | "deleting" | "unreachable" | "shared";
+  /** The further lines of the cause, for a node or a claim. */
+  readonly facts?: readonly string[];
+  readonly condition?: ClaimCondition;
   /** Set if the message warns that files are about to be erased. */
   readonly isAboutFiles?: true;
   readonly refusedBackends: readonly {

@@ -1,7 +1,7 @@
 /** Polls `mockube why` for the reasons why the visible workloads and pods are not ready. */
 
 import type { ClusterSnapshot } from "../history/history.js";
-import { type ObjectExplanation, type WaitReason, waitReason } from "../model/reasons.js";
+import { type ObjectExplanation, rootCauseOf, type WaitReason, waitReason } from "../model/reasons.js";
 import type { WaitReasons } from "../model/wait-reasons.js";
 import { buildWorkloadModels, findWaitingKeys } from "../model/workloads.js";
 import type { Texts } from "../texts/index.js";
@@ -19,6 +19,7 @@ const STUCK_AFTER_MS = 1500;
 /** The server's latest answer about an object. */
 interface Observation {
   readonly reason: WaitReason | undefined;
+  readonly cause: string | undefined;
   /** When a poll first saw that cause. */
   readonly since: number;
   /** The number of the poll that asked. */
@@ -45,9 +46,10 @@ export function createWaitPoller(server: PageApi, onReasons: (reasons: WaitReaso
     const explanation = await server.request<ObjectExplanation>(whyPath(key, texts.language)).catch(() => undefined);
     const reason = explanation?.reasons.length ? waitReason(explanation, { snapshot, texts }) : undefined;
     const previous = observations.get(key);
-    const since = previous && previous.reason?.short === reason?.short ? previous.since : Date.now();
+    const cause = explanation && rootCauseOf(explanation);
+    const since = previous && previous.cause === cause ? previous.since : Date.now();
     const hasPersisted = Date.now() - since >= STUCK_AFTER_MS;
-    return { reason: reason && { ...reason, isStuck: reason.isStuck && hasPersisted }, since, poll: number };
+    return { reason: reason && { ...reason, isStuck: reason.isStuck && hasPersisted }, cause, since, poll: number };
   }
 
   const askNextBatch = throttle(async (poll: WaitPoll) => {

@@ -21,7 +21,7 @@ import {
   INGRESS_CONTROLLER,
 } from "../../api/kinds/networking/networkpolicy/built-in-pods.js";
 import type { ApiObject } from "../../api/kinds/object.js";
-import type { DaemonSet, StatefulSet } from "../../api/kinds/schema/api/apps.v1.js";
+import type { DaemonSet, Deployment, StatefulSet } from "../../api/kinds/schema/api/apps.v1.js";
 import type { CronJob, Job } from "../../api/kinds/schema/api/batch.v1.js";
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
@@ -62,11 +62,13 @@ import { keyOf, type ObjectSummary, type SummaryBase, type WorkloadSummary } fro
 import { formatPort, summarizeContainers } from "./containers.js";
 
 function summarizeMetadata({ metadata }: ApiObject): SummaryBase {
-  const { namespace = "", name = "", ownerReferences = [], deletionTimestamp } = metadata;
+  const { namespace = "", name = "", uid, labels, ownerReferences = [], deletionTimestamp } = metadata;
   const owner = ownerReferences.find(({ controller }) => controller);
   return {
     namespace,
     name,
+    ...(uid && { uid }),
+    ...(labels && { labels }),
     ...(owner ? { owner: keyOf(owner.kind, namespace, owner.name) } : {}),
     ...(deletionTimestamp ? { deleting: true } : {}),
   };
@@ -88,9 +90,9 @@ function configKeysOf({ metadata: { namespace = "" }, spec }: Pod): string[] {
   return [...new Set([...references, ...pullSecrets].map(({ kind, name }) => keyOf(kind, namespace, name)))];
 }
 
-const labelsSummarizer =
+const metadataSummarizer =
   (kind: "ConfigMap" | "Secret" | "Namespace") =>
-  (object: ApiObject): ObjectSummary => ({ ...summarizeMetadata(object), kind, labels: object.metadata.labels });
+  (object: ApiObject): ObjectSummary => ({ ...summarizeMetadata(object), kind });
 
 function summarizePod(pod: Pod): ObjectSummary {
   const { status, restarts } = podSummary(pod, { now: 0 });
@@ -113,7 +115,6 @@ function summarizePod(pod: Pod): ObjectSummary {
     subdomain: (hostname && subdomain) || undefined,
     claims: claimsOf(pod),
     ...(configs.length > 0 ? { configs } : {}),
-    labels: pod.metadata.labels,
     ...summarizeContainers(pod),
   };
 }
@@ -127,13 +128,21 @@ const workloadSummarizer =
   (object: T): ObjectSummary => {
     const spec: (TemplateOwner | CronJob)["spec"] = object.spec;
     const podOwnerSpec = "jobTemplate" in spec ? spec.jobTemplate.spec : spec;
-    const labels = podOwnerSpec?.template?.metadata?.labels;
-    return { ...summarizeMetadata(object), kind, ...counts(object), ...(labels ? { labels } : {}) };
+    const podLabels = podOwnerSpec?.template?.metadata?.labels;
+    return { ...summarizeMetadata(object), kind, ...counts(object), ...(podLabels && { podLabels }) };
   };
 
 const replicaCounts = ({ spec, status }: ConventionalObject) => ({
   wanted: spec?.replicas ?? 1,
   ready: status?.readyReplicas ?? 0,
+});
+
+const rolloutState = (wanted: number, updated = 0, existing = 0): Pick<WorkloadSummary, "isRollingOut"> =>
+  updated === wanted && existing === wanted ? {} : { isRollingOut: true };
+
+const rolloutCounts = (workload: Deployment | StatefulSet) => ({
+  ...replicaCounts(workload),
+  ...rolloutState(workload.spec.replicas ?? 1, workload.status?.updatedReplicas, workload.status?.replicas),
 });
 
 function summarizeEndpoints(slice: EndpointSlice): ObjectSummary {
@@ -182,6 +191,7 @@ function summarizeGateway(gateway: Gateway): ObjectSummary {
     kind: "Gateway",
     ip: addresses[0]?.value,
     ports: [...new Set(gateway.spec?.listeners?.map(({ port }) => port))],
+    listeners: gateway.spec?.listeners?.map(({ name, port, protocol, hostname }) => ({ name, port, protocol, hostname })),
     problem: findProblem([...listeners.flatMap((listener) => listener.conditions), ...conditions]),
   };
 }
@@ -254,9 +264,12 @@ function summarizeEvent(event: Event): ObjectSummary {
     metadata,
   } = event;
   return {
-    ...summarizeMetadata(event),
+    namespace: metadata.namespace ?? "",
+    name: metadata.name ?? "",
     kind: "Event",
     about: keyOf(involvedObject.kind ?? "", involvedObject.namespace ?? "", involvedObject.name ?? ""),
+    // A kubelet gives the name of its node in place of the UID.
+    ...(involvedObject.uid !== involvedObject.name && { aboutUid: involvedObject.uid }),
     ...(type === "Warning" ? { warning: true } : {}),
     reason,
     message,
@@ -318,12 +331,12 @@ export const WATCHED_RESOURCES: readonly {
   {
     resource: STATEFUL_SETS,
     summarize: workloadSummarizer("StatefulSet", (set: StatefulSet) => ({
-      ...replicaCounts(set),
+      ...rolloutCounts(set),
       first: set.spec?.ordinals?.start ?? 0,
       claims: (set.spec?.volumeClaimTemplates ?? []).map((template) => template.metadata.name ?? ""),
     })),
   },
-  { resource: DEPLOYMENTS, summarize: workloadSummarizer("Deployment", replicaCounts) },
+  { resource: DEPLOYMENTS, summarize: workloadSummarizer("Deployment", rolloutCounts) },
   {
     resource: REPLICA_SETS,
     summarize: workloadSummarizer("ReplicaSet", (set) => ({
@@ -337,6 +350,7 @@ export const WATCHED_RESOURCES: readonly {
     summarize: workloadSummarizer("DaemonSet", ({ status }: DaemonSet) => ({
       wanted: status?.desiredNumberScheduled ?? 0,
       ready: status?.numberReady ?? 0,
+      ...rolloutState(status?.desiredNumberScheduled ?? 0, status?.updatedNumberScheduled, status?.currentNumberScheduled),
     })),
   },
   {
@@ -371,9 +385,9 @@ export const WATCHED_RESOURCES: readonly {
   { resource: SERVICES, summarize: summarizeService },
   { resource: INGRESSES, summarize: summarizeIngress },
   { resource: NETWORK_POLICIES, summarize: summarizePolicy },
-  { resource: CONFIG_MAPS, summarize: labelsSummarizer("ConfigMap") },
-  { resource: SECRETS, summarize: labelsSummarizer("Secret") },
-  { resource: NAMESPACES, summarize: labelsSummarizer("Namespace") },
+  { resource: CONFIG_MAPS, summarize: metadataSummarizer("ConfigMap") },
+  { resource: SECRETS, summarize: metadataSummarizer("Secret") },
+  { resource: NAMESPACES, summarize: metadataSummarizer("Namespace") },
   { resource: ENDPOINT_SLICES, summarize: summarizeEndpoints },
   { resource: EVENTS, summarize: summarizeEvent },
 ];

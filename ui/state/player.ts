@@ -1,7 +1,8 @@
 /** Replays the history, one moment at a time. */
 
 import type { ClusterHistory } from "../history/history.js";
-import { replayStartTime, timelineStops } from "../history/moments.js";
+import { timelineStops } from "../history/moments.js";
+import { replayStartTime } from "../history/replay.js";
 import { summarizeChanges } from "../model/changes.js";
 import { namespaceFilter, type PageState } from "./page-state.js";
 
@@ -59,7 +60,7 @@ export function createPlayer(
       const { history, moment } = getState();
       setState({
         isPlaying: true,
-        moment: moment ?? replayStartTime(timelineStops(history, namespaceFilter(getState()))),
+        moment: moment ?? replayStartTime(history, namespaceFilter(getState())),
       });
       scheduleNext();
     },

@@ -2,7 +2,8 @@ import { List } from "../components/list.js";
 import { keyOf, parseSummaryKey } from "../history/summary.js";
 import type { PodNotes } from "../model/notes.js";
 import { SYMBOLS } from "../model/pods.js";
-import { statusOf } from "../model/volumes.js";
+import type { ViewModel } from "../model/view-model.js";
+import { claimStateLabel, statusOf } from "../model/volumes.js";
 import type { PodSlot } from "../model/workloads.js";
 import type { Texts } from "../texts/index.js";
 import { Notes } from "./notes.js";
@@ -15,20 +16,32 @@ export function podStateLabel({ look, pod }: Pick<PodSlot, "look" | "pod">, text
   return texts.looks[look];
 }
 
-function claimText({ name, claim }: PodSlot["claims"][number]): string {
+interface ClaimChipProps extends Pick<CardProps, "problems" | "texts"> {
+  readonly of: PodSlot["claims"][number];
+  readonly namespace: string;
+}
+
+function ClaimChip({ of: { name, claim }, namespace, problems, texts }: ClaimChipProps) {
+  const key = keyOf("PersistentVolumeClaim", namespace, name);
+  const condition = problems?.get(key)?.condition;
   const status = claim && statusOf(claim);
-  const unusualStatus = status === "Bound" ? undefined : status;
-  return [name, claim?.size, unusualStatus].filter(Boolean).join(", ");
+  const unusualState = status && (condition || status !== "Bound") && claimStateLabel({ status, condition }, texts);
+  return (
+    <li class={condition && "lost"}>
+      PVC <ObjectButton objectKey={key}>{[name, claim?.size, unusualState].filter(Boolean).join(", ")}</ObjectButton>
+    </li>
+  );
 }
 
 interface CardProps {
   readonly of: PodSlot;
   readonly notes: PodNotes;
+  readonly problems: ViewModel["problems"];
   readonly texts: Texts;
 }
 
 /** Renders a pod, or a placeholder for a missing one. */
-export function PodCard({ of: slot, notes, texts }: CardProps) {
+export function PodCard({ of: slot, notes, problems, texts }: CardProps) {
   const { key, name, look, pod, claims, nodeTrouble } = slot;
   const { namespace } = parseSummaryKey(key);
   return (
@@ -49,12 +62,7 @@ export function PodCard({ of: slot, notes, texts }: CardProps) {
           </li>
         )}
         {claims.map((claim) => (
-          <li key={claim.name}>
-            PVC{" "}
-            <ObjectButton objectKey={keyOf("PersistentVolumeClaim", namespace, claim.name)}>
-              {claimText(claim)}
-            </ObjectButton>
-          </li>
+          <ClaimChip key={claim.name} of={claim} namespace={namespace} problems={problems} texts={texts} />
         ))}
       </List>
     </li>

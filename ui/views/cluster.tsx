@@ -60,16 +60,16 @@ function renderContent(view: ViewName, state: PageState, fullModel: ViewModel, f
 
   // `moment` is the point in the history that the page shows. It is undefined for the live state.
   const waitReasons = reasonsAt(fullModel.hidesCauses ? [] : state.reasonLog, fullModel.snapshot, state.moment);
-  const searchResults = filterViewModel(fullModel, filter.query);
+  const searchResults = filterViewModel(fullModel, filter.query, texts);
   const model = filter.problemsOnly ? filterToProblems(searchResults, waitReasons, view === "map") : searchResults;
   const objects = renderObjects(view, state, { model, fullModel, waitReasons });
-  const configs = model === fullModel ? [] : model.configs;
+  const unlisted = model.isFiltered ? model.unlisted : [];
   const exactMatches = objects ? listUnnamedMatches(view, model) : [];
   return (
-    (configs.length > 0 || objects) && (
+    (unlisted.length > 0 || objects) && (
       <FoundKeys.Provider value={model.found}>
         <FoundObjects keys={exactMatches} label={texts.exactMatches} state={state} />
-        <FoundObjects keys={configs} label={texts.configs} state={state} />
+        <FoundObjects keys={unlisted} label={texts.unlisted} state={state} />
         {objects}
       </FoundKeys.Provider>
     )

@@ -18,6 +18,7 @@ import { type PageProps, type PageState, shownSnapshot } from "../state/page-sta
 import type { Texts } from "../texts/index.js";
 import { Commands } from "./commands.js";
 import { EventList, latestEvents } from "./events.js";
+import { GatewayFacts } from "./gateway-facts.js";
 import { HiddenCauses } from "./hidden-causes.js";
 import { Log } from "./log.js";
 import { AccessFacts, BlockedRoutes, useBlockedRoutes } from "./network-facts.js";
@@ -115,6 +116,7 @@ function PastState({ of: object, texts }: SummaryProps) {
 function Facts({ of: object, state }: { readonly of: ObjectSummary | undefined; readonly state: PageState }) {
   const props = { snapshot: shownSnapshot(state), texts: state.texts, hidesCauses: hidesCauses(state) };
   if (object?.kind === "Pod") return <PodFacts of={object} {...props} />;
+  if (object?.kind === "Gateway") return <GatewayFacts of={object} texts={state.texts} />;
   return object?.kind === "Service" ? <ServiceFacts of={object} {...props} /> : null;
 }
 
@@ -124,6 +126,8 @@ function Diagnosis({ of, state, actions }: DetailsProps) {
   const { texts, history, lab } = state;
   const object = history.currentSnapshot.get(key);
   const isFailing = object?.kind === "Pod" && displayStateOf(object) === "failing";
+  const isWaiting = why && !isSettled;
+  const otherFindings = findings?.filter(({ isLeading }) => !isLeading) ?? [];
   function renderStatement(statement: ShownFinding, isFault = false) {
     const text = [statement, ...(statement.steps ?? [])].map((part) => part.text).join("\n");
     return (
@@ -136,13 +140,15 @@ function Diagnosis({ of, state, actions }: DetailsProps) {
     <>
       <HiddenCauses state={state} actions={actions} nextFocus="details" />
       {findings?.map((finding) => finding.isLeading && renderStatement(finding))}
-      {why && !isSettled && (
+      {isWaiting && (
         <>
           <h3>{storage ? texts.needsAttention : texts.why}</h3>
           {(causes ?? [{ text: why }]).map((cause) => renderStatement(cause, isFailing))}
         </>
       )}
-      {findings?.map((finding) => !finding.isLeading && renderStatement(finding))}
+      {/* Without a heading, their fixes would pass for further steps of the cause's fix. */}
+      {isWaiting && otherFindings.length > 0 && <h3>{texts.otherFindings}</h3>}
+      {otherFindings.map((finding) => renderStatement(finding))}
       {skipped?.map((sentence) => (
         <p class="why" key={sentence}>
           <WithCode text={sentence} />
@@ -184,7 +190,7 @@ function ObjectEvents({ objectKey, state }: { readonly objectKey: string; readon
   return (
     <>
       <h3>{state.texts.events}</h3>
-      <EventList events={events.slice(0, MAX_EVENTS)} />
+      <EventList events={events.slice(0, MAX_EVENTS)} state={state} />
       {events.length > MAX_EVENTS && <p class="empty">{state.texts.more(events.length - MAX_EVENTS)}</p>}
     </>
   );

@@ -2,6 +2,7 @@ import { List } from "../components/list.js";
 import { usePaging } from "../components/paging.js";
 import { type EventSummary, parseSummaryKey } from "../history/summary.js";
 import { hidesCauses, summaryWithoutCauses } from "../model/causes.js";
+import { isAboutNamesake } from "../model/events.js";
 import type { ViewFilter } from "../model/filter.js";
 import { createMatcher } from "../model/search.js";
 import { namespaceFilter, namespaceToDisplay, type PageState, shownSnapshot } from "../state/page-state.js";
@@ -48,9 +49,11 @@ export function filterEvents(events: readonly EventSummary[], { query, problemsO
 
 interface EventRowProps extends EventSummary {
   readonly shownNamespace: string | undefined;
+  /** Set if the Event is about another object than the one that has the name now. */
+  readonly namesakeMark: string | undefined;
 }
 
-function EventRow({ last, about, warning, reason, message, count, shownNamespace }: EventRowProps) {
+function EventRow({ last, about, warning, reason, message, count, shownNamespace, namesakeMark }: EventRowProps) {
   const { name } = parseSummaryKey(about);
   return (
     <li class={warning ? "warning" : undefined}>
@@ -65,24 +68,29 @@ function EventRow({ last, about, warning, reason, message, count, shownNamespace
         {reason}
         {count > 1 && <small> ×{count}</small>}
       </strong>{" "}
-      <span>{message}</span>
+      <span>
+        {namesakeMark && <em class="namesake">({namesakeMark}) </em>}
+        {message}
+      </span>
     </li>
   );
 }
 
 interface EventListProps {
   readonly events: readonly EventSummary[];
+  readonly state: PageState;
   /** Set if the Events can be from several namespaces. */
-  readonly state?: PageState;
+  readonly showsNamespaces?: boolean;
 }
 
-export const EventList = ({ events, state }: EventListProps) => (
+export const EventList = ({ events, state, showsNamespaces }: EventListProps) => (
   <List as="ol" class="list events">
     {events.map((event) => (
       <EventRow
         key={`${event.namespace}/${event.name}`}
         {...event}
-        shownNamespace={state && namespaceToDisplay(state, event.namespace)}
+        shownNamespace={showsNamespaces ? namespaceToDisplay(state, event.namespace) : undefined}
+        namesakeMark={isAboutNamesake(event, shownSnapshot(state)) ? state.texts.earlierObject : undefined}
       />
     ))}
   </List>
@@ -92,7 +100,7 @@ export function Events({ of, state }: { readonly of: readonly EventSummary[]; re
   const [shown, showMoreButton] = usePaging(of, PAGE_SIZE, state.texts);
   return (
     <>
-      <EventList events={shown} state={state} />
+      <EventList events={shown} state={state} showsNamespaces />
       {showMoreButton}
     </>
   );

@@ -3,6 +3,7 @@ import { useContext, useEffect, useLayoutEffect, useMemo, useRef, useState } fro
 import { KubeconfigFlag } from "../components/kubeconfig-flag.js";
 import { type ContainerSummary, type PodSummary, summaryKey } from "../history/summary.js";
 import type { ShownLog } from "../log/follow.js";
+import { findPlace } from "../log/place.js";
 import type { LogLine } from "../log/tail.js";
 import { WithCode } from "../markdown/inline-code.js";
 import type { Actions } from "../state/actions.js";
@@ -15,8 +16,6 @@ interface LogProps {
   readonly texts: Texts;
   readonly follow: Actions["followLog"];
 }
-
-type LimitedLog = ShownLog & { readonly maxLines: number };
 
 /** The number of lines that are shown at first, and after each request for earlier ones. */
 const LINE_LIMITS = [1000, 5000, 20_000];
@@ -48,39 +47,48 @@ const renderLine = ({ number, parts }: LogLine) => (
   </span>
 );
 
-const textOf = (lines: readonly LogLine[]): string =>
-  `\n${lines.map(({ parts }) => parts.map(({ text }) => text).join("")).join("\n")}\n`;
-
-/** Returns the index at which `lines` have all of `wanted`. Line numbers do not tell, because each request counts from 0. */
-function findLines(lines: readonly LogLine[], wanted: readonly LogLine[]): number | undefined {
-  const text = textOf(lines);
-  const offset = text.lastIndexOf(textOf(wanted));
-  return offset < 0 ? undefined : text.slice(0, offset).split("\n").length - 1;
+interface ReadersPlace {
+  /** The lines from the first visible one to the end. */
+  readonly lines: readonly LogLine[];
+  /** How far that line is below the top of the view, in pixels. */
+  readonly offset: number;
 }
 
-/** Scrolls to the lines that were in view, once they have arrived again after a request for earlier ones. */
-function useReadersPlace(element: RefObject<HTMLElement | null>, log: LimitedLog | undefined): void {
-  const seen = useRef(log);
+function measurePlace(log: HTMLElement, lines: readonly LogLine[]): ReadersPlace | undefined {
+  const elements = [...log.children] as HTMLElement[];
+  const index = elements.findIndex(({ offsetTop, offsetHeight }) => offsetTop + offsetHeight > log.scrollTop);
+  return index < 0 ? undefined : { lines: lines.slice(index), offset: elements[index].offsetTop - log.scrollTop };
+}
+
+/** Keeps the same lines in view while others come and go above them, unless the reader follows the end. */
+function useReadersPlace(element: RefObject<HTMLElement | null>, log: ShownLog | undefined, isAtEnd: boolean): void {
+  const rendered = useRef(log?.lines);
+  const place = useRef<ReadersPlace>(undefined);
+  // The document has the old lines until this render ends.
+  if (element.current && rendered.current && rendered.current !== log?.lines && !isAtEnd)
+    place.current ??= measurePlace(element.current, rendered.current);
+
   useLayoutEffect(() => {
     const { current: pre } = element;
-    if (pre && log && seen.current && seen.current.maxLines !== log.maxLines) {
-      const index = findLines(log.lines, seen.current.lines);
-      if (index === undefined && !log.cutBy) return;
-      const topOf = (line = 0): number => (pre.children[line] as HTMLElement | undefined)?.offsetTop ?? 0;
-      pre.scrollTop += topOf(index) - topOf(0);
-    }
-    seen.current = log;
-  }, [log]);
+    rendered.current = log?.lines;
+    if (!pre || !place.current) return;
+    const index = log && findPlace(log.lines, place.current.lines);
+    const mayYetArrive = log && index === undefined && !log.cutBy;
+    if (mayYetArrive) return;
+    const line = pre.children[index ?? 0] as HTMLElement | undefined;
+    if (line) pre.scrollTop = line.offsetTop - place.current.offset;
+    place.current = undefined;
+  }, [log?.lines]);
 }
 
 /** Keeps the newest line in view, unless the user has scrolled up. `log` is undefined while it is loading. */
-function LogLines({ log, texts }: { readonly log: LimitedLog | undefined; readonly texts: Texts }) {
+function LogLines({ log, texts }: { readonly log: ShownLog | undefined; readonly texts: Texts }) {
   const lines = log?.lines;
   // The page renders after every change in the cluster.
   const renderedLines = useMemo(() => lines?.map(renderLine), [lines]);
   const element = useRef<HTMLPreElement>(null);
   const isAtEnd = useRef(true);
-  useReadersPlace(element, log);
+  useReadersPlace(element, log, isAtEnd.current);
   useEffect(() => {
     const { current } = element;
     if (current && isAtEnd.current) scrollToEnd(current);
@@ -144,7 +152,7 @@ interface LogSource extends LogProps {
 
 interface FollowedLog {
   /** Undefined while it is loading. */
-  readonly log: LimitedLog | undefined;
+  readonly log: ShownLog | undefined;
   /** Undefined if no more lines can be shown. */
   readonly showEarlier: (() => void) | undefined;
 }
@@ -152,13 +160,13 @@ interface FollowedLog {
 /** Follows the log of one run of a container. */
 function useLog({ pod, container: { name, state, restarts }, isPrevious, follow }: LogSource): FollowedLog {
   const run = `${name} ${restarts} ${isPrevious}`;
-  const [received, setReceived] = useState<{ readonly run: string; readonly log: LimitedLog }>();
+  const [received, setReceived] = useState<{ readonly run: string; readonly log: ShownLog }>();
   const [maxLines, setMaxLines] = useState(LINE_LIMITS[0]);
   const isRunning = state === "running" && !isPrevious;
   // The reason why a container has no log changes with the pod's status.
   const waitingStatus = state === "waiting" && pod.status;
   useEffect(() => {
-    const onChange = (log: ShownLog): void => setReceived({ run, log: { ...log, maxLines } });
+    const onChange = (log: ShownLog): void => setReceived({ run, log });
     return follow({ podKey: summaryKey(pod), container: name, isPrevious, isRunning, maxLines, onChange });
   }, [follow, run, state, waitingStatus, maxLines]);
 

@@ -1,7 +1,7 @@
 import { List } from "../components/list.js";
 import { usePaging } from "../components/paging.js";
 import { type NodeModel, nodeProblem } from "../model/nodes.js";
-import { problemTextOf } from "../model/problems.js";
+import { problemWithFactsOf } from "../model/problems.js";
 import type { ViewModel } from "../model/view-model.js";
 import type { Texts } from "../texts/index.js";
 import { PodDotsOrCounts } from "./dots.js";
@@ -19,15 +19,16 @@ interface NodeProps {
 }
 
 /** Renders a node with its pods. An empty `name` stands for the pods that have no node. */
-function Node({ of: { key, name, node, pods }, warning, podsInView, texts }: NodeProps) {
+function Node({ of: { key, name, node, pods, unfilteredCount }, warning, podsInView, texts }: NodeProps) {
   const problem = node && nodeProblem(node);
   const isUnscheduledGroup = name === "";
   const isDown = !isUnscheduledGroup && (!node || problem !== undefined);
+  const count = unfilteredCount === undefined ? texts.podCount(pods.length) : texts.shownOf(pods.length, unfilteredCount);
   return (
     <li class={isDown ? "machine down" : "machine"}>
       <h3>
         {isUnscheduledGroup ? texts.noNode : <ObjectButton objectKey={key}>{name}</ObjectButton>}{" "}
-        <small>{texts.podCount(pods.length)}</small>
+        <small>{count}</small>
       </h3>
       {problem && <span class="state">✕ {texts[problem]}</span>}
       {node?.stopped && node.ready && <p class="empty">{texts.notNoticed}</p>}
@@ -49,7 +50,7 @@ export function Nodes({ model, texts }: { readonly model: ViewModel; readonly te
           <Node
             key={node.key}
             of={node}
-            warning={problemTextOf(model, node.key)}
+            warning={problemWithFactsOf(model, node.key)}
             podsInView={podsInView}
             texts={texts}
           />

@@ -18,6 +18,8 @@ export function PodFacts({ of: pod, snapshot, texts, hidesCauses }: PodFactsProp
   const { facts } = texts;
   const look = displayStateOf(pod);
   const isFine = look === "ready" && pod.status === "Running";
+  const node = snapshot.get(keyOf("Node", "", pod.node ?? ""));
+  const isUnconfirmed = look === "ready" && !hidesCauses && node?.kind === "Node" && node.stopped;
   const containers = pod.containers.filter(({ role }) => !role);
   const ports = [...new Set(containers.flatMap((container) => container.ports ?? []))];
   const services = buildServiceModels(snapshot, (namespace) => namespace === pod.namespace);
@@ -27,14 +29,17 @@ export function PodFacts({ of: pod, snapshot, texts, hidesCauses }: PodFactsProp
     <dl class="pod-facts">
       <dt>{facts.image}</dt>
       <dd>
-        {containers.map(({ name, image }) => (
-          <div key={name}>{image}</div>
+        {pod.containers.map(({ name, role, image }) => (
+          <div key={name}>
+            <span class="part-name">{role ? `${name} (${role})` : name}:</span> {image}
+          </div>
         ))}
       </dd>
       <dt>{facts.state}</dt>
-      <dd class={`state ${look}`}>
+      <dd class={`state ${isUnconfirmed ? "starting" : look}`}>
         <span aria-hidden="true">{SYMBOLS[look]}</span>{" "}
         {isFine ? texts.runningAndReady : podStateLabel({ look, pod }, texts)}
+        {isUnconfirmed && <small> ({texts.lastReported})</small>}
       </dd>
       <dt>{facts.restarts}</dt>
       <dd>{pod.restarts}</dd>

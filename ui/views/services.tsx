@@ -9,6 +9,7 @@ import type { Texts } from "../texts/index.js";
 import { Ingresses } from "./ingresses.js";
 import { ObjectButton } from "./object-button.js";
 import { Reason } from "./reason.js";
+import { ShownCount } from "./shown-count.js";
 
 const PAGE_SIZE = 60;
 /** The maximum number of endpoints listed per Service. */
@@ -45,7 +46,7 @@ interface ServiceProps {
   readonly state: PageState;
 }
 
-function Service({ of: { key, service, condition, endpoints }, problem, state }: ServiceProps) {
+function Service({ of: { key, service, condition, endpoints, unfilteredCount }, problem, state }: ServiceProps) {
   const { texts } = state;
   const { name, namespace, ports } = service;
   const address = isHeadless(service) ? texts.headless : describeAccess(service);
@@ -69,6 +70,7 @@ function Service({ of: { key, service, condition, endpoints }, problem, state }:
           </>
         ))}
         {endpoints.length > shown.length && <span class="empty">{texts.more(endpoints.length - shown.length)}</span>}
+        <ShownCount shown={endpoints.length} total={unfilteredCount} texts={texts} />
       </span>
       {problem && <Reason text={problem} />}
     </li>

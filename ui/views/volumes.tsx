@@ -2,9 +2,9 @@ import { type ComponentChild, Fragment } from "preact";
 import { usePaging } from "../components/paging.js";
 import { type ClaimSummary, keyOf, parseSummaryKey, summaryKey, type VolumeSummary } from "../history/summary.js";
 import { hidesCauses } from "../model/causes.js";
-import { listProblemsOf } from "../model/problems.js";
+import { listProblemsOf, problemWithFactsOf } from "../model/problems.js";
 import type { ViewModel } from "../model/view-model.js";
-import { type ClaimModel, formatPercent, type MeasuredVolume, type UnboundVolume } from "../model/volumes.js";
+import { type ClaimModel, claimStateLabel, formatPercent, type MeasuredVolume, type UnboundVolume } from "../model/volumes.js";
 import { namespaceToDisplay, type PageState } from "../state/page-state.js";
 import type { Texts } from "../texts/index.js";
 import { ObjectButton } from "./object-button.js";
@@ -103,18 +103,23 @@ function StorageCells({ of: object, state }: { readonly of: ClaimSummary | Volum
   );
 }
 
-function Claim({ of: { claim, status, waitsForPod, pods }, state, storage }: RowProps<ClaimModel>) {
+export function claimLook({ status, condition }: ClaimModel): string {
+  if (status === "Bound") return condition ? "failing" : "ready";
+  return STATUS_CSS_CLASSES[status] ?? "starting";
+}
+
+function Claim({ of: model, state, storage }: RowProps<ClaimModel>) {
+  const { claim, waitsForPod, condition, pods } = model;
   const { texts } = state;
   const { volume } = claim;
-  const isBound = status === "Bound";
-  const statusText = waitsForPod && !hidesCauses(state) ? texts.waitsForPod : status;
+  const statusText = waitsForPod && !hidesCauses(state) ? texts.waitsForPod : claimStateLabel(model, texts);
+  // A node that is down may still have the volume mounted.
+  const withoutPods = condition === "nodeDown" ? "" : texts.noUser;
   return (
     <tr>
       <StorageCells of={claim} state={state} />
       <td>
-        <span class={`state ${isBound ? "ready" : (STATUS_CSS_CLASSES[status] ?? "starting")}`}>
-          {isBound ? texts.bound : statusText}
-        </span>{" "}
+        <span class={`state ${claimLook(model)}`}>{statusText}</span>{" "}
       </td>
       <td>
         {volume && (
@@ -129,7 +134,7 @@ function Claim({ of: { claim, status, waitsForPod, pods }, state, storage }: Row
       </td>
       <VolumeCells name={volume} storage={storage} />
       <td class="users">
-        {pods.length === 0 ? texts.noUser : <span class="cell-label">{texts.usedBy}</span>}{" "}
+        {pods.length === 0 ? withoutPods : <span class="cell-label">{texts.usedBy}</span>}{" "}
         {pods.slice(0, MAX_LISTED_PODS).map((pod) => (
           <>
             <ObjectButton objectKey={pod} class={nameClassOf(parseSummaryKey(pod).name)}>
@@ -199,7 +204,7 @@ export function Volumes({ state, model }: { readonly state: PageState; readonly 
   const volumeHeadings = [...storageColumns, reclaimPolicy, texts.usage];
   const renderRows = (item: ClaimModel | UnboundVolume) => {
     const volumeKey = keyOf("PersistentVolume", "", ("claim" in item && item.claim.volume) || "");
-    const messages = listProblemsOf(model, [item.key, volumeKey]).map(({ message }) => message);
+    const messages = listProblemsOf(model, [item.key, volumeKey]).map(({ key }) => problemWithFactsOf(model, key));
     return (
       <Fragment key={item.key}>
         {"claim" in item ? (

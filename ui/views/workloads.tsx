@@ -15,6 +15,7 @@ import { PodCard } from "./card.js";
 import { PodDotsOrCounts } from "./dots.js";
 import { ObjectButton } from "./object-button.js";
 import { Reason } from "./reason.js";
+import { ShownCount } from "./shown-count.js";
 
 /** The maximum number of pods that are shown as cards; more are shown as dots. */
 const MAX_CARDS = 24;
@@ -78,12 +79,13 @@ function Workload({ workload, state, model, maxCards, podsInView, waitReasons }:
           <Reason text={text} isOld={isOld} isFault={isFault} />
         </Mention.Provider>
       ))}
+      <ShownCount shown={slots.length} total={workload.unfilteredCount} texts={texts} />
       {slots.length > maxCards ? (
         <PodDotsOrCounts pods={slots} podsInView={podsInView} texts={texts} />
       ) : (
         <List as={kind === "StatefulSet" ? "ol" : "ul"} class="slots">
           {slots.map((slot) => (
-            <PodCard key={slot.key} of={slot} notes={buildPodNotes(model, slot)} texts={texts} />
+            <PodCard key={slot.key} of={slot} notes={buildPodNotes(model, slot)} problems={model.problems} texts={texts} />
           ))}
         </List>
       )}

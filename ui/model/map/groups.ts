@@ -6,7 +6,7 @@
 import type { ClusterSnapshot } from "../../history/history.js";
 import { keyOf } from "../../history/summary.js";
 import type { Texts } from "../../texts/index.js";
-import { type FaultModel, findFailingPod, kubeletMessage } from "../faults.js";
+import { type FaultModel, findFailingPod, describeFault } from "../faults.js";
 import { addTo } from "../lists.js";
 import { type AccessSentence, describePods } from "../network/sentences.js";
 import { buildPodNotes, compareWithSelection, type PodNotes } from "../notes.js";
@@ -26,9 +26,7 @@ const LABEL_HEIGHT = 1.35;
  * The layout of the text that explains why a workload is not ready: the characters that fit in a line on a phone, the
  * maximum number of lines, and the padding.
  */
-const CAUSE_LAYOUT = { characters: 26, lines: 7, padding: 0.3 };
-/** A warning may end with what becomes of a volume's files, so it has room for long names. */
-const MAX_WARNING_LINES = 14;
+const CAUSE_LAYOUT = { characters: 26, lines: 14, padding: 0.3 };
 /** The panels of the pods, and the view of workloads, have all warnings. */
 const MAX_WARNINGS = 3;
 /** The same for a sentence about NetworkPolicies, whose font is smaller. */
@@ -252,7 +250,7 @@ export function longestTextLength(groups: readonly MapGroup[]): number {
 /** Estimates the lines needed to say why a workload is not ready. A known category of failure takes one line. */
 function countCauseLines(fault: FaultModel | undefined, reason: ShownReason | undefined): number {
   if (fault?.category) return 1;
-  const text = fault ? kubeletMessage(fault, reason?.short) : (reason?.short ?? "");
+  const text = fault ? describeFault(fault, reason?.short) : (reason?.short ?? "");
   return countWrappedLines(text, CAUSE_LAYOUT.characters, CAUSE_LAYOUT.lines);
 }
 
@@ -290,22 +288,30 @@ function buildAccessRows({ model, texts }: GroupLayoutInput, { slots }: Workload
   }));
 }
 
+/** Lists the rows below a workload's cause. */
+function listRemarks({ model }: GroupLayoutInput, workload: WorkloadModel, reason: ShownReason | undefined): string[] {
+  const warnings = warningsOf(model, workload).filter((warning) => warning !== reason?.short);
+  return [...(reason?.outlook ?? []).slice(0, MAX_WARNINGS), ...warnings.slice(0, MAX_WARNINGS)];
+}
+
 function placeGroup(input: GroupLayoutInput, workload: WorkloadModel, top: number): MapGroup {
   const { model, waits } = input;
   const accessRows = buildAccessRows(input, workload);
   const reason = reasonOf(workload, waits);
   const fault = findFailingPod(workload, model.hidesCauses);
   const causeLineCount = countCauseLines(fault, reason);
-  const warnings = warningsOf(model, workload)
-    .slice(0, MAX_WARNINGS)
-    .map((text) => ({ text, lineCount: countWrappedLines(text, CAUSE_LAYOUT.characters, MAX_WARNING_LINES) }));
+  const warnings = listRemarks(input, workload, reason).map((text) => ({
+    text,
+    lineCount: countWrappedLines(text, CAUSE_LAYOUT.characters, CAUSE_LAYOUT.lines),
+  }));
   const { form, canFold } = chooseForm(input, workload);
 
   const accessHeight = accessRows.reduce((sum, row) => sum + row.lineCount * LINE_HEIGHT + ACCESS_LAYOUT.padding, 0);
   const causeHeight = [causeLineCount, ...warnings.map(({ lineCount }) => lineCount)]
     .filter((lines) => lines > 0)
     .reduce((sum, lines) => sum + lines * LINE_HEIGHT + CAUSE_LAYOUT.padding, 0);
-  const sectionsTop = top + TITLE_HEIGHT + accessHeight + causeHeight;
+  const shownCountHeight = workload.unfilteredCount === undefined ? 0 : LINE_HEIGHT;
+  const sectionsTop = top + TITLE_HEIGHT + accessHeight + causeHeight + shownCountHeight;
   const sections = layOutSections(model, workload, sectionsTop, form);
   const last = sections.at(-1);
   const sectionsBottom = last ? last.top + last.height : sectionsTop;

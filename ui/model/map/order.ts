@@ -16,7 +16,7 @@ type WorkloadsByService = ReadonlyMap<string, readonly WorkloadModel[]>;
 /** Returns the labels of the pods that a workload makes. */
 function labelsOf(snapshot: ClusterSnapshot, { key, slots }: WorkloadModel): readonly LabelPairs[] {
   const workload = snapshot.get(key);
-  if (workload && "labels" in workload && workload.labels) return [workload.labels];
+  if (workload && "podLabels" in workload && workload.podLabels) return [workload.podLabels];
   return slots.flatMap(({ pod }) => (pod?.labels ? [pod.labels] : []));
 }
 

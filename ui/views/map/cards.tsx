@@ -106,7 +106,8 @@ const FoldedCard = ({ label, problemCount, texts }: FoldedCardProps) =>
 export function createCardRenderer(column: CardsProps["column"], model: ViewModel, texts: Texts) {
   const textsByKey = cardTextsOf(column, model, texts);
   // A folded card stands for several claims or volumes, and shows only their number.
-  const formatCount = column === "claims" ? texts.claimCount : texts.volumeCount;
+  const countText = column === "claims" ? texts.claimCount : texts.volumeCount;
+  const formatCount = (count: number): string => (model.isFiltered ? texts.shown(countText(count)) : countText(count));
   const hasProblem = (key: string): boolean =>
     model.problems?.has(key) ||
     /failing|leaving/.test((textsByKey.get(key) ?? missingClaimText(model, texts)).look ?? "");

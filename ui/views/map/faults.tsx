@@ -3,7 +3,7 @@
 import { List } from "../../components/list.js";
 import { parseSummaryKey } from "../../history/summary.js";
 import { WithCode } from "../../markdown/inline-code.js";
-import { type FaultModel, findFailingPod, kubeletMessage } from "../../model/faults.js";
+import { type FaultModel, findFailingPod, describeFault } from "../../model/faults.js";
 import { type PodDisplayState, SYMBOLS } from "../../model/pods.js";
 import { warningsOf } from "../../model/problems.js";
 import type { ViewModel } from "../../model/view-model.js";
@@ -15,7 +15,7 @@ import { ObjectButton } from "../object-button.js";
 const MAX_LISTED = 3;
 
 export const faultText = (fault: FaultModel, reason: ShownReason | undefined, { faults }: Texts): string =>
-  fault.category ? faults[fault.category] : kubeletMessage(fault, reason?.short);
+  fault.category ? faults[fault.category] : describeFault(fault, reason?.short);
 
 export interface FaultsProps {
   readonly model: ViewModel;

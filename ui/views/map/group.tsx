@@ -14,6 +14,7 @@ import { PodCounts, PodDots } from "../dots.js";
 import { ShownFaults } from "../injected-faults.js";
 import { Labels, Notes, PlaceholderMark } from "../notes.js";
 import { ObjectButton } from "../object-button.js";
+import { ShownCount } from "../shown-count.js";
 import { faultText } from "./faults.js";
 import { toCssLength } from "./units.js";
 
@@ -208,6 +209,7 @@ export function WorkloadGroup({ of: box, model, texts, onToggle }: GroupProps) {
           <span>{text}</span>
         </p>
       ))}
+      <ShownCount shown={box.workload.slots.length} total={box.workload.unfilteredCount} texts={texts} />
       {sections.map((section) => (
         <Section key={section.key} of={section} group={box} model={model} texts={texts} />
       ))}

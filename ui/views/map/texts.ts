@@ -6,8 +6,9 @@ import { hasBlockedRoute, hasHttpRoute, hostsOf } from "../../model/ingresses.js
 import type { MapColumn } from "../../model/map/cards.js";
 import { describeAccess, isHeadless, selectorOf } from "../../model/services.js";
 import type { ViewModel } from "../../model/view-model.js";
+import { claimStateLabel } from "../../model/volumes.js";
 import type { Texts } from "../../texts/index.js";
-import { STATUS_CSS_CLASSES } from "../volumes.js";
+import { claimLook, STATUS_CSS_CLASSES } from "../volumes.js";
 
 export interface CardText {
   readonly detail?: string;
@@ -57,15 +58,11 @@ const TEXT_BUILDERS: Readonly<Record<Exclude<MapColumn, "pods">, (model: ViewMod
         selector: key === selected?.key ? selectorOf(service) : undefined,
       },
     ]),
-  claims: ({ volumes, problems }, texts) =>
-    volumes.claims.map(({ key, claim, status }) => {
-      if (status !== "Bound")
-        return [key, { detail: status, look: `${STATUS_CSS_CLASSES[status] ?? "starting"} with-status` }];
-      const condition = problems?.get(key)?.condition;
-      return [
-        key,
-        condition ? { detail: texts.claimConditions[condition], look: "failing with-status" } : { detail: claim.size },
-      ];
+  claims: ({ volumes }, texts) =>
+    volumes.claims.map((model) => {
+      const look = claimLook(model);
+      const state = { detail: claimStateLabel(model, texts), look: `${look} with-status` };
+      return [model.key, look === "ready" ? { detail: model.claim.size } : state];
     }),
   volumes: ({ volumes }) => [
     ...volumes.claims.map(
