@@ -1,9 +1,22 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { interpretLine } from "../../ui/log/colours.js";
 import { followLog, type ShownLog } from "../../ui/log/follow.js";
+import { findPlace } from "../../ui/log/place.js";
 import { LogTail, MAX_CHARACTERS } from "../../ui/log/tail.js";
 import { createPageApi, type PageApi } from "../../ui/requests/api.js";
 import { openBrowser } from "./browser.js";
+
+describe("the reader's place in a log", () => {
+  const linesOf = (letters: string) =>
+    [...letters].map((text, number) => ({ number, length: 1, parts: [{ text, classes: "" }] }));
+  const lines = linesOf("abab");
+  it.each([
+    ["in the same response, even if its lines repeat", lines, lines.slice(0, 2), 0],
+    ["at the first line, once its own has been dropped", lines.slice(1), lines.slice(0, 3), 0],
+    ["in a new response with earlier and later lines", linesOf("xyababz"), lines.slice(1), 3],
+    ["nowhere while a new response is incomplete", linesOf("xyab"), lines.slice(1), undefined],
+  ])("is %s", (_, now, seen, index) => expect(findPlace(now, seen)).toBe(index));
+});
 
 describe("the escape sequences of a log", () => {
   it.each([

@@ -189,7 +189,7 @@ describe("the map of a namespace", () => {
         ...named(name),
         kind: name === "db" ? "StatefulSet" : "Deployment",
         ready: 1,
-        labels: { app: name },
+        podLabels: { app: name },
       }),
     );
     const services = names.slice(1).map(

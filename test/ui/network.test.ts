@@ -35,8 +35,8 @@ const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
   ...more,
 });
 function deployment(name: string, ...pods: Partial<PodSummary>[]): ObjectSummary[] {
-  const owner = { ...named(name), kind: "Deployment", wanted: 1, ready: 1, labels: { app: name } } as const;
-  const shared = { owner: summaryKey(owner), labels: owner.labels };
+  const owner = { ...named(name), kind: "Deployment", wanted: 1, ready: 1, podLabels: { app: name } } as const;
+  const shared = { owner: summaryKey(owner), labels: owner.podLabels };
   return [owner, ...(pods.length > 0 ? pods : [{}]).map((more, i) => pod(`${name}-${i}`, { ...shared, ...more }))];
 }
 const APPS = [...deployment("api", { ports: [{ name: "http", containerPort: 80 }] }), ...deployment("client")];

@@ -160,7 +160,7 @@ describe("the search for related objects", () => {
     },
   };
   const [db, api] = ["db", "api"].map(
-    (app): ObjectSummary => ({ ...named(app), kind: "Deployment", wanted: 1, ready: 1, labels: { app } }),
+    (app): ObjectSummary => ({ ...named(app), kind: "Deployment", wanted: 1, ready: 1, podLabels: { app } }),
   ) as [ObjectSummary, ObjectSummary];
   const limited = new Map([
     ...snapshot,

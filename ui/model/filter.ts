@@ -8,6 +8,7 @@ import { parentsOf } from "./gateways.js";
 import { nodeProblem } from "./nodes.js";
 import { warningsOf } from "./problems.js";
 import { createMatcher, findExactNames, joinStateWords, type SearchMatcher, searchTextOf, termsOf } from "./search.js";
+import type { ServiceModel } from "./services.js";
 import { listStates } from "./states.js";
 import { listViewKeys, type ViewModel } from "./view-model.js";
 import type { ShownReason } from "./wait-reasons.js";
@@ -33,7 +34,7 @@ const countBefore = (
  */
 function keepOnly(model: ViewModel, keys: ReadonlySet<string>, { withRelated }: { withRelated: boolean }): ViewModel {
   const isKept = ({ key }: { readonly key: string }): boolean => keys.has(key);
-  const services = model.services.flatMap((service) => {
+  const services: ServiceModel[] = model.services.flatMap((service) => {
     const endpoints = isKept(service) ? service.endpoints : service.endpoints.filter(isKept);
     const unfilteredCount = countBefore(service, service.endpoints, endpoints);
     return isKept(service) || endpoints.length > 0 ? { ...service, endpoints, unfilteredCount } : [];

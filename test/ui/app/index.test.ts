@@ -220,7 +220,7 @@ describe("the web UI", () => {
   it("has one arrowhead at the pods that a policy lets several workloads reach", async () => {
     const app = (name: string) => ({ ...pod(name), labels: { app: name }, owner: `Deployment/default/${name}` });
     const workload = (name: string) =>
-      ({ kind: "Deployment", namespace: "default", name, wanted: 1, ready: 1, labels: { app: name } }) as const;
+      ({ kind: "Deployment", namespace: "default", name, wanted: 1, ready: 1, podLabels: { app: name } }) as const;
     const from = ["api", "web"].map((name) => ({ podSelector: { matchLabels: { app: name } } }));
     open(...["api", "db", "web"].flatMap((name) => [workload(name), app(name)]), {
       kind: "NetworkPolicy",
@@ -284,7 +284,7 @@ describe("the web UI", () => {
     await shown("web Ready");
     element(".pod").click();
     await shown(
-      /Image\n*nginx:1.27\n*State● Running and ready\n*Restarts2\n*Ports80\/TCP, 53\/UDP\n*Nodea\n*Address10.244.0.2[\s\S]*started/,
+      /Image\n*web: nginx:1.27\n*State● Running and ready\n*Restarts2\n*Ports80\/TCP, 53\/UDP\n*Nodea\n*Address10.244.0.2[\s\S]*started/,
     );
     await showView("nodes");
     // the selected object looks different from related ones

@@ -172,3 +172,7 @@ describe("Gateways on the map", () => {
     await expect.poll(isShown).toBe(true);
   });
 });
+
+it("records a Gateway's listeners for its panel", () => {
+  expect(model.gateways[0].gateway.listeners).toMatchObject([{ port: 80, protocol: "HTTP" }]);
+});

@@ -58,6 +58,7 @@ describe("the web UI server", () => {
       containers: [{ name: "web", image: "nginx", state: "waiting", restarts: 0 }],
       namespace: "default",
       name: "web",
+      uid: expect.any(String),
       status: "Pending",
       ready: false,
       restarts: 0,

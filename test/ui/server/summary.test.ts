@@ -39,9 +39,9 @@ describe("an object summary for the web UI", () => {
     const labels = { app: "db" };
     expect(summarize("services", { selector: labels })).toMatchObject({ selector: labels });
     expect(summarize("services", {})).not.toHaveProperty("selector");
-    expect(summarize("deployments", { template: { metadata: { labels } } })).toMatchObject({ labels });
+    expect(summarize("deployments", { template: { metadata: { labels } } })).toMatchObject({ podLabels: labels });
     expect(summarize("cronjobs", { jobTemplate: { spec: { template: { metadata: { labels } } } } })).toMatchObject({
-      labels,
+      podLabels: labels,
     });
   });
   it("includes whether a node is stopped, and a pod's containers", () => {

@@ -55,23 +55,30 @@ describe.runIf(CHROMIUM)("a pod's log in a browser", () => {
     expect(await linesOf(page)).toEqual(numbers(1, 1001));
   });
 
-  it("keeps the reader's place when it loads earlier lines", async () => {
-    const page = await openScript("place", "seq 3000");
+  it("keeps the reader's place while the log grows, and when it loads earlier lines", async () => {
+    const next = (file: string) => `until test -e ${file}; do sleep 0.1; done`;
+    const script = `seq 3000; ${next("/first")}; seq 3001 3100; ${next("/second")}; seq 3101 3200; sleep infinity`;
+    const page = await openScript("place", script);
     await waitForText(logOf(page), "3000");
+    await served.cluster.exec("pod/place", ["touch", "/first"]);
+    await waitForText(logOf(page), "3100");
     const firstVisibleLine = (): Promise<string> =>
       page.evaluate(`[...document.querySelectorAll(".log > span")]
         .find((line) => line.getBoundingClientRect().top >= line.parentElement.getBoundingClientRect().top).textContent`);
     await logOf(page).evaluate(
       (log) =>
         new Promise((resolve) => {
-          log.onscroll = resolve;
-          log.scrollTop = 0;
+          log.onscroll = () => log.scrollTop < log.scrollHeight * 0.6 && resolve(undefined);
+          log.scrollTop = log.scrollHeight / 2;
         }),
     );
-    expect(await firstVisibleLine()).toBe("2001\n");
+    const place = await firstVisibleLine();
+    await served.cluster.exec("pod/place", ["touch", "/second"]);
+    await waitForText(logOf(page), "3200");
+    expect(await firstVisibleLine()).toBe(place);
     await page.getByRole("button", { name: "Show earlier lines" }).click();
-    await expect.poll(async () => (await linesOf(page)).length).toBe(3000);
-    expect(await firstVisibleLine()).toBe("2001\n");
+    await expect.poll(async () => (await linesOf(page)).length).toBe(3200);
+    expect(await firstVisibleLine()).toBe(place);
   });
 
   it("resumes after the server was away, without repeating a line", async () => {

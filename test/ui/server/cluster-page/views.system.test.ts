@@ -134,6 +134,57 @@ describe.runIf(CHROMIUM)("the views in a browser", () => {
     await expect.poll(names).toEqual(["db-7"]);
   });
 
+  it("finds each kind by its label and its state, and counts what a filter leaves", async () => {
+    const labelled = (apiVersion: string, kind: string, spec: object) => ({
+      apiVersion,
+      kind,
+      metadata: { name: "blue", namespace: "teams", labels: { team: "blue" } },
+      spec,
+    });
+    const defaultBackend = { service: { name: "blue", port: { number: 80 } } };
+    const page = await openNamespace("teams", [
+      labelled("apps/v1", "Deployment", workload("Deployment", "teams/blue", {}, { replicas: 3 }).spec),
+      labelled("v1", "Service", { selector: { app: "other" }, ports: [{ port: 80 }] }),
+      labelled("v1", "PersistentVolumeClaim", CLAIM_SPEC),
+      labelled("networking.k8s.io/v1", "Ingress", { ingressClassName: "ngnix", defaultBackend }),
+      labelled("networking.k8s.io/v1", "NetworkPolicy", { podSelector: { matchLabels: { app: "other" } } }),
+    ]);
+    const search = page.getByRole("searchbox");
+    await waitForText(page.locator(".box"), "3/3");
+    await page.locator(".map .refused").first().waitFor({ state: "attached" });
+    await search.fill("team=blue");
+    for (const kind of ["NetworkPolicy", "Deployment", "Service", "PersistentVolumeClaim", "Ingress"])
+      await objectIn(page, `${kind}/teams/blue`).waitFor();
+    await search.fill("not ready");
+    await waitForText(page.locator(".nothing"), "Nothing in this view");
+    await search.fill("ready");
+    await expect.poll(() => page.locator(".map .pod-name").count()).toBe(3);
+    await search.fill(await page.locator(".map .pod-name").first().innerText());
+    await waitForText(page.locator(".box"), "1 of 3 shown");
+
+    await served.cluster.patch("node/node-0", { metadata: { labels: { rack: "b" } }, spec: { unschedulable: true } });
+    await showView(page, "Nodes");
+    await search.fill("rack=b");
+    await waitForText(page.locator(".machine"), /0 of 3 shown.*takes no new pods/);
+    await served.cluster.patch("node/node-0", { spec: { unschedulable: false } });
+  });
+
+  it("decodes a Secret's values, and marks the Events of a deleted namesake", async () => {
+    const metadata = { name: "login", namespace: "panels" };
+    const involvedObject = { kind: "Secret", ...metadata, uid: "of-an-earlier-secret" };
+    const page = await openNamespace("panels", [
+      { apiVersion: "v1", kind: "Secret", metadata, stringData: { password: "open sesame" } },
+      { apiVersion: "v1", kind: "Event", metadata, involvedObject, message: "rotated" },
+    ]);
+    await page.getByRole("searchbox").fill("secret");
+    await objectIn(page, "Secret/panels/login").click();
+    await waitForText(page.locator(".details .events"), "(an earlier object of this name) rotated");
+    await page.locator(".yaml").waitFor();
+    expect(await page.locator(".details").innerText()).not.toContain("open sesame");
+    await page.getByRole("button", { name: "Show values" }).click();
+    await waitForText(page.locator(".secret-values"), /password\s*open sesame/);
+  });
+
   it.each([LAPTOP, { width: 1050, height: 800 }, SMALL_PHONE])(
     "keeps every column on the screen beside long names, at $width pixels",
     async (viewport) => {
@@ -209,6 +260,8 @@ describe.runIf(CHROMIUM)("the views in a browser", () => {
       const { x = -1, width = 0 } = (await objectIn(page, key).boundingBox()) ?? {};
       expect([x >= 0, x + width <= 320], key).toEqual([true, true]);
     }
+    const { x = 320, width = 0 } = (await page.getByRole("tab", { name: "Events" }).boundingBox()) ?? {};
+    expect(x + width).toBeLessThanOrEqual(320);
   });
 
   it("closes only the dialog above a phone's panel with Back", async () => {
