@@ -27,7 +27,12 @@ export function Reason({ text, isOld, isFault, isHealthy, hasLinks, copyTexts }:
       </strong>{" "}
       {more.length > 0 && (
         <small>
-          <WithCode text={more.map((line) => line.trim()).join("\n")} hasLinks={hasLinks} copyTexts={copyTexts} />
+          {more.map((line, i) => (
+            <span key={i} class="fact">
+              <WithCode text={line.trim()} hasLinks={hasLinks} copyTexts={copyTexts} />
+              {i < more.length - 1 && "\n"}
+            </span>
+          ))}
         </small>
       )}
     </p>

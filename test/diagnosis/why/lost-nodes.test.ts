@@ -12,7 +12,8 @@ const TIED = "the storage of claim data-web-0 is tied to";
 /** Starts a StatefulSet with one pod and its claim. Returns the name of the pod's node. */
 async function startSet(options: ClusterOptions = {}, spec: Record<string, unknown> = {}): Promise<string> {
   cluster = await startCluster({ clock: "manual", nodes: 3, dnsPort: false, ...options });
-  const set = workload("StatefulSet", "web", { spec }, { replicas: 1, volumeClaimTemplates: [claim("data")] });
+  const containers = [{ name: "app", image: "nginx", volumeMounts: [{ name: "data", mountPath: "/data" }] }];
+  const set = workload("StatefulSet", "web", { spec: { containers, ...spec } }, { replicas: 1, volumeClaimTemplates: [claim("data")] });
   await cluster.apply({ apiVersion: "apps/v1", ...set });
   await advance(30);
   return (await cluster.get("pod/web-0")).spec?.nodeName ?? "";
@@ -54,6 +55,16 @@ describe("the explanation of a stopped node", () => {
     const { text, storage } = await cluster.why("pvc/data-web-0");
     expect(text).toMatch(/^node \S+ is not Ready/);
     expect(storage?.lines[0]).toBe(`its pod is gone, but the volume is still attached to node ${node}`);
+  });
+
+  it("does not call a claim unused while its deleted pod may still run", async () => {
+    const node = await startSet({ environment: "kind" });
+    await stopNode(node);
+    await cluster.patch("sts/web", { spec: { replicas: 0 } });
+    await forceDelete("web-0");
+    await advance(5);
+    const { storage } = await cluster.why("pvc/data-web-0");
+    expect(storage?.lines[0]).toBe(`no pod names it, but node ${node} cannot report whether it is still mounted`);
   });
 
   const FOREVER = { tolerations: [{ operator: "Exists" }] };
