@@ -139,6 +139,8 @@ export async function explain(
   const history = isInTrouble ? findLastChanges(context, { kind, subject: stored, chains, isFailing }) : undefined;
   const [lastChange, ...earlierChanges] = history?.changes ?? [];
   const changeLines = history ? describeChanges(history, ref.namespace, now) : [];
+  const drain = describeDrain(question);
+  const setup = describeSetup(question, causes);
 
   const text = formatAnswer(question, {
     causes,
@@ -146,11 +148,11 @@ export async function explain(
     clockHint,
     lastChange: changeLines.at(0),
     remarks: [
-      ...describeDrain(question),
+      ...drain,
       ...changeLines.slice(1),
       ...storageLines.map(verbatim),
       ...describeUrls(access, isUntroubled(question, placed)),
-      ...describeSetup(question, causes),
+      ...setup,
       ...otherFaults.slice(0, MAX_OTHER_FAULTS),
     ],
     aboutPods: [
@@ -172,6 +174,7 @@ export async function explain(
     ...withoutEmpty({
       skipped: placed.flatMap(({ role, finding }) => (role === "skipped" ? finding.message : [])),
       refusals,
+      remarks: [...changeLines, ...drain, ...setup].map(toLine),
       findings,
       details: real.details.map(toLine),
       urls: access.urls,

@@ -89,6 +89,8 @@ export interface Explanation {
   readonly skipped?: readonly string[];
   /** What has failed in the object's ready or completed containers, its proxy or its clients, unless it is a finding. Facts are on further lines. */
   readonly refusals?: readonly string[];
+  /** The lines of `text` about the last changes, about what holds up a drain, and about how the object is set up. */
+  readonly remarks?: readonly string[];
   /** What `mockube check` would report for the object right now. Omitted if there is nothing. */
   readonly findings?: readonly Finding[];
   /** What `text` leaves out for ready pods with real images: mounts, variables, past probe failures and further logs. */
