@@ -59,6 +59,10 @@ export interface ObjectExplanation {
   }[];
   /** The commands that were skipped because they are not simulated. */
   readonly skipped?: readonly string[];
+  /** Single lines, such as the last change before a failure. */
+  readonly remarks?: readonly string[];
+  /** The failed operations that are no findings. */
+  readonly refusals?: readonly string[];
   readonly findings?: readonly {
     readonly code: string;
     readonly severity?: string;
@@ -216,6 +220,8 @@ export interface Details {
   readonly findings?: readonly ShownFinding[];
   /** Takes the place of `why` if a fix has several steps. */
   readonly causes?: readonly ShownFinding[];
+  /** What `mockube why` adds to the causes, such as the last change before a failure. */
+  readonly remarks?: readonly string[];
   /** One message for each container command that was skipped rather than run. */
   readonly skipped?: readonly string[];
   /** The facts about a volume, or about the volume of a claim. */

@@ -24,7 +24,7 @@ const unlessRejected = <T>(response: Promise<T>): Promise<T | undefined> =>
   });
 
 function summarizeExplanation(key: string, explanation: ObjectExplanation, texts: Texts): Omit<Details, "key"> {
-  const { reasons, findings, skipped, storage, text, urls } = explanation;
+  const { reasons, findings, skipped, storage, text, urls, remarks = [], refusals = [] } = explanation;
   if (canHaveUrl(key) && isHealthy(explanation)) return { isSettled: true, notes: text };
   const causes = listCausesWithSteps(explanation, texts);
   return {
@@ -33,6 +33,7 @@ function summarizeExplanation(key: string, explanation: ObjectExplanation, texts
     isSettled: reasons.length === 0,
     ...(findings ? { findings: summarizeFindings(explanation) } : {}),
     ...(urls ? { notes: urls.join("\n") } : {}),
+    remarks: [...remarks, ...refusals],
     ...(skipped ? { skipped } : {}),
     ...(storage ? { storage } : {}),
   };

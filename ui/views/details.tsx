@@ -120,9 +120,16 @@ function Facts({ of: object, state }: { readonly of: ObjectSummary | undefined; 
   return object?.kind === "Service" ? <ServiceFacts of={object} {...props} /> : null;
 }
 
+const Sentences = ({ of: sentences = [] }: { readonly of: readonly string[] | undefined }) =>
+  sentences.map((sentence) => (
+    <p class="why" key={sentence}>
+      <WithCode text={sentence} />
+    </p>
+  ));
+
 /** Renders the server's explanation of the object, and its log. Both exist only for the present. */
 function Diagnosis({ of, state, actions }: DetailsProps) {
-  const { key, why, causes, isSettled, findings, skipped, storage } = of;
+  const { key, why, causes, isSettled, findings, remarks, skipped, storage } = of;
   const { texts, history, lab } = state;
   const object = history.currentSnapshot.get(key);
   const isFailing = object?.kind === "Pod" && displayStateOf(object) === "failing";
@@ -146,14 +153,11 @@ function Diagnosis({ of, state, actions }: DetailsProps) {
           {(causes ?? [{ text: why }]).map((cause) => renderStatement(cause, isFailing))}
         </>
       )}
+      <Sentences of={remarks} />
       {/* Without a heading, their fixes would pass for further steps of the cause's fix. */}
       {isWaiting && otherFindings.length > 0 && <h3>{texts.otherFindings}</h3>}
       {otherFindings.map((finding) => renderStatement(finding))}
-      {skipped?.map((sentence) => (
-        <p class="why" key={sentence}>
-          <WithCode text={sentence} />
-        </p>
-      ))}
+      <Sentences of={skipped} />
       {storage && (
         <>
           <h3>{texts.storage}</h3>
