@@ -3,7 +3,7 @@
  * and a bound claim that such a node holds, or that keeps a pod from starting.
  */
 
-import { type PersistentVolume, type Pod } from "../../client/api.js";
+import type { PersistentVolume, Pod } from "../../client/api.js";
 import { podRef, refOf } from "../../client/explanations/journal.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { isPodActive, isPodTerminal } from "../../client/helpers/pod-util.js";
@@ -28,7 +28,9 @@ function keepsOffNodes({ journal }: CheckContext, { ref, claim }: ClaimStorage, 
   const refusals = journal.refusals.nodes?.(pod) ?? [];
   if (refusals.some(({ mismatches }) => mismatches.length === 0)) return false;
   return refusals.some(({ mismatches }) =>
-    mismatches.every((mismatch) => mismatch.claim === ref.name || (isExclusive && mismatch.rule === "VolumeRestrictions")),
+    mismatches.every(
+      (mismatch) => mismatch.claim === ref.name || (isExclusive && mismatch.rule === "VolumeRestrictions"),
+    ),
   );
 }
 

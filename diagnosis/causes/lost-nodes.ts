@@ -42,7 +42,12 @@ function mergeFacts(facts: readonly SharedFact[]): Phrase[] {
 
 const isWorking = (node: Node): boolean => isNodeReady(node) && !isOffline(node);
 
-function describeEviction(context: CheckContext, node: Node, pod: Pod, hasWorkingNode: boolean): SharedFact["describe"] {
+function describeEviction(
+  context: CheckContext,
+  node: Node,
+  pod: Pod,
+  hasWorkingNode: boolean,
+): SharedFact["describe"] {
   const { evictionTime } = context.journal.refusals;
   if (!evictionTime || isTerminating(pod)) return undefined;
   const dueAt = evictionTime(pod);
@@ -63,7 +68,8 @@ function describeDeletion(informers: Informers, node: Node, pod: Pod): SharedFac
   if (node.spec?.taints?.some(({ key }) => key === OUT_OF_SERVICE)) return undefined;
   const { ref, object } = topWorkloadOf(informers, pod);
   if (isKind(object, "StatefulSet", ref.kind) && isOrdinalInRange(object, ordinalOf(pod)))
-    return (pods) => say`a StatefulSet does not replace ${formatNameList(pods)} until the kubelet confirms the deletion`;
+    return (pods) =>
+      say`a StatefulSet does not replace ${formatNameList(pods)} until the kubelet confirms the deletion`;
   if (!isTerminating(pod)) return undefined;
   return (pods) => say`the deletion of ${formatNameList(pods)} ends only when the kubelet confirms it`;
 }
@@ -73,7 +79,8 @@ function describeTie(volume: PersistentVolume | undefined, workingNodes: readonl
   if (!place) return undefined;
   const names = formatList(place.names);
   if (place.kind === "node")
-    return (claims) => say`the storage of ${nameClaims(claims)} is tied to node ${names}, so a new pod can run only there`;
+    return (claims) =>
+      say`the storage of ${nameClaims(claims)} is tied to node ${names}, so a new pod can run only there`;
   return workingNodes.some(({ metadata }) => volumeFitsNode(volume, metadata.labels ?? {}))
     ? (claims) => say`the storage of ${nameClaims(claims)} is tied to zone ${names}, so a new pod can run only there`
     : (claims) => say`the storage of ${nameClaims(claims)} is tied to zone ${names}, where no other node is Ready`;
@@ -83,7 +90,10 @@ function describeTie(volume: PersistentVolume | undefined, workingNodes: readonl
 const listTies = (informers: Informers, { metadata, spec }: Pod, workingNodes: readonly Node[]): SharedFact[] =>
   (spec.volumes ?? [])
     .flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
-    .map((name) => ({ name, describe: describeTie(findNamedVolume(informers, metadata.namespace, name), workingNodes) }));
+    .map((name) => ({
+      name,
+      describe: describeTie(findNamedVolume(informers, metadata.namespace, name), workingNodes),
+    }));
 
 /** Lists those of the node's pods that belong to the explained object. A chain follows only the first of them. */
 function listConcernedPods(informers: Informers, nodeName: string, path: readonly ControllerDecision[]): Pod[] {

@@ -110,7 +110,8 @@ export const KOREAN_STORAGE: Readonly<Record<string, string>> = {
   // the summary
   "used by {0} at {1}": "{0}이(가) {1}에서 사용 중",
   "named by {0}, but not mounted": "{0}이(가) 참조하지만 마운트하지 않음",
-  "its pod is gone, but the volume is still attached to node {0}": "파드는 없어졌지만 볼륨은 아직 노드 {0}에 연결되어 있음",
+  "its pod is gone, but the volume is still attached to node {0}":
+    "파드는 없어졌지만 볼륨은 아직 노드 {0}에 연결되어 있음",
   "no pod names it, but node {0} cannot report whether it is still mounted":
     "참조하는 파드는 없지만, 노드 {0}이(가) 응답하지 않아 아직 마운트되어 있는지 알 수 없음",
   "no running pod uses it": "사용 중인 파드 없음",

@@ -34,5 +34,7 @@ export function listOfflineHolders(informers: Informers, storage: ClaimStorage):
   if (!volume) return [];
   const mounting = storage.pods.filter((pod) => !isPodTerminal(pod)).flatMap(({ spec }) => spec.nodeName ?? []);
   const exclusive = allowsMultiAttach(volume) ? [] : [...mounting, ...listAttachedNodes(informers, storage)];
-  return [...new Set([...exclusive, ...listOfflineHome(informers, volume)])].flatMap((name) => findOfflineNode(informers, name) ?? []);
+  return [...new Set([...exclusive, ...listOfflineHome(informers, volume)])].flatMap(
+    (name) => findOfflineNode(informers, name) ?? [],
+  );
 }

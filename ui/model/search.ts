@@ -65,7 +65,10 @@ const asOneWord = (state: string): string => state.toLowerCase().replaceAll(" ",
 export function joinStateWords(query: string, states: Iterable<string>): string {
   const longestFirst = [...new Set(states)].filter((state) => state.includes(" ")).sort((a, b) => b.length - a.length);
   const spaced = ` ${query.toLowerCase().replace(/[\s,]+/g, " ")} `;
-  return longestFirst.reduce((text, state) => text.replace(` ${state.toLowerCase()} `, ` ${asOneWord(state)} `), spaced);
+  return longestFirst.reduce(
+    (text, state) => text.replace(` ${state.toLowerCase()} `, ` ${asOneWord(state)} `),
+    spaced,
+  );
 }
 
 /**

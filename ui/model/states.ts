@@ -1,5 +1,5 @@
 /** Lists the words in which the views, and kubectl, give the state of each object. The search matches them. Pure. */
-import { type NodeObjectSummary } from "../history/summary.js";
+import type { NodeObjectSummary } from "../history/summary.js";
 import type { Texts } from "../texts/index.js";
 import { findFailingPod } from "./faults.js";
 import { hasBlockedRoute, type IngressModel } from "./ingresses.js";

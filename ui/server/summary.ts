@@ -191,7 +191,12 @@ function summarizeGateway(gateway: Gateway): ObjectSummary {
     kind: "Gateway",
     ip: addresses[0]?.value,
     ports: [...new Set(gateway.spec?.listeners?.map(({ port }) => port))],
-    listeners: gateway.spec?.listeners?.map(({ name, port, protocol, hostname }) => ({ name, port, protocol, hostname })),
+    listeners: gateway.spec?.listeners?.map(({ name, port, protocol, hostname }) => ({
+      name,
+      port,
+      protocol,
+      hostname,
+    })),
     problem: findProblem([...listeners.flatMap((listener) => listener.conditions), ...conditions]),
   };
 }
@@ -350,7 +355,11 @@ export const WATCHED_RESOURCES: readonly {
     summarize: workloadSummarizer("DaemonSet", ({ status }: DaemonSet) => ({
       wanted: status?.desiredNumberScheduled ?? 0,
       ready: status?.numberReady ?? 0,
-      ...rolloutState(status?.desiredNumberScheduled ?? 0, status?.updatedNumberScheduled, status?.currentNumberScheduled),
+      ...rolloutState(
+        status?.desiredNumberScheduled ?? 0,
+        status?.updatedNumberScheduled,
+        status?.currentNumberScheduled,
+      ),
     })),
   },
   {

@@ -23,12 +23,12 @@ function Node({ of: { key, name, node, pods, unfilteredCount }, warning, podsInV
   const problem = node && nodeProblem(node);
   const isUnscheduledGroup = name === "";
   const isDown = !isUnscheduledGroup && (!node || problem !== undefined);
-  const count = unfilteredCount === undefined ? texts.podCount(pods.length) : texts.shownOf(pods.length, unfilteredCount);
+  const count =
+    unfilteredCount === undefined ? texts.podCount(pods.length) : texts.shownOf(pods.length, unfilteredCount);
   return (
     <li class={isDown ? "machine down" : "machine"}>
       <h3>
-        {isUnscheduledGroup ? texts.noNode : <ObjectButton objectKey={key}>{name}</ObjectButton>}{" "}
-        <small>{count}</small>
+        {isUnscheduledGroup ? texts.noNode : <ObjectButton objectKey={key}>{name}</ObjectButton>} <small>{count}</small>
       </h3>
       {problem && <span class="state">✕ {texts[problem]}</span>}
       {node?.stopped && node.ready && <p class="empty">{texts.notNoticed}</p>}

@@ -4,7 +4,13 @@ import { type ClaimSummary, keyOf, parseSummaryKey, summaryKey, type VolumeSumma
 import { hidesCauses } from "../model/causes.js";
 import { listProblemsOf, problemWithFactsOf } from "../model/problems.js";
 import type { ViewModel } from "../model/view-model.js";
-import { type ClaimModel, claimStateLabel, formatPercent, type MeasuredVolume, type UnboundVolume } from "../model/volumes.js";
+import {
+  type ClaimModel,
+  claimStateLabel,
+  formatPercent,
+  type MeasuredVolume,
+  type UnboundVolume,
+} from "../model/volumes.js";
 import { namespaceToDisplay, type PageState } from "../state/page-state.js";
 import type { Texts } from "../texts/index.js";
 import { ObjectButton } from "./object-button.js";

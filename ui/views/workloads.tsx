@@ -85,7 +85,13 @@ function Workload({ workload, state, model, maxCards, podsInView, waitReasons }:
       ) : (
         <List as={kind === "StatefulSet" ? "ol" : "ul"} class="slots">
           {slots.map((slot) => (
-            <PodCard key={slot.key} of={slot} notes={buildPodNotes(model, slot)} problems={model.problems} texts={texts} />
+            <PodCard
+              key={slot.key}
+              of={slot}
+              notes={buildPodNotes(model, slot)}
+              problems={model.problems}
+              texts={texts}
+            />
           ))}
         </List>
       )}

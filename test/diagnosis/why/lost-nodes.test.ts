@@ -13,7 +13,12 @@ const TIED = "the storage of claim data-web-0 is tied to";
 async function startSet(options: ClusterOptions = {}, spec: Record<string, unknown> = {}): Promise<string> {
   cluster = await startCluster({ clock: "manual", nodes: 3, dnsPort: false, ...options });
   const containers = [{ name: "app", image: "nginx", volumeMounts: [{ name: "data", mountPath: "/data" }] }];
-  const set = workload("StatefulSet", "web", { spec: { containers, ...spec } }, { replicas: 1, volumeClaimTemplates: [claim("data")] });
+  const set = workload(
+    "StatefulSet",
+    "web",
+    { spec: { containers, ...spec } },
+    { replicas: 1, volumeClaimTemplates: [claim("data")] },
+  );
   await cluster.apply({ apiVersion: "apps/v1", ...set });
   await advance(30);
   return (await cluster.get("pod/web-0")).spec?.nodeName ?? "";
@@ -27,7 +32,9 @@ async function stopNode(name: string): Promise<void> {
 const advance = async (seconds: number) => cluster.time?.advance(seconds * 1000);
 const causeOf = async (object: string) => (await cluster.why(object)).causes?.[0].message.split("\n") ?? [];
 const forceDelete = (name: string) =>
-  cluster.client.resource({ group: "", version: "v1", resource: "pods" }).delete("default", name, { gracePeriodSeconds: 0 });
+  cluster.client
+    .resource({ group: "", version: "v1", resource: "pods" })
+    .delete("default", name, { gracePeriodSeconds: 0 });
 
 describe("the explanation of a stopped node", () => {
   it("gives the same outlook for the node, the workload, the pod and the claim, and the eviction keeps to it", async () => {

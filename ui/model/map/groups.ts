@@ -6,7 +6,7 @@
 import type { ClusterSnapshot } from "../../history/history.js";
 import { keyOf } from "../../history/summary.js";
 import type { Texts } from "../../texts/index.js";
-import { type FaultModel, findFailingPod, describeFault } from "../faults.js";
+import { describeFault, type FaultModel, findFailingPod } from "../faults.js";
 import { addTo } from "../lists.js";
 import { type AccessSentence, describePods } from "../network/sentences.js";
 import { buildPodNotes, compareWithSelection, type PodNotes } from "../notes.js";

@@ -3,7 +3,7 @@
 import { List } from "../../components/list.js";
 import { parseSummaryKey } from "../../history/summary.js";
 import { WithCode } from "../../markdown/inline-code.js";
-import { type FaultModel, findFailingPod, describeFault } from "../../model/faults.js";
+import { describeFault, type FaultModel, findFailingPod } from "../../model/faults.js";
 import { type PodDisplayState, SYMBOLS } from "../../model/pods.js";
 import { warningsOf } from "../../model/problems.js";
 import type { ViewModel } from "../../model/view-model.js";
