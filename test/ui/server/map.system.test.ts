@@ -179,7 +179,7 @@ describe.runIf(CHROMIUM)("the cluster panel in a browser", () => {
     const page = await open("broken", 390, 844, diagnosed);
     for (const status of [/ImagePull/, "CreateContainerConfigError"])
       await page.locator(".status", { hasText: status }).waitFor();
-    await page.locator(".cause", { hasText: "not found" }).waitFor();
+    await page.locator(".cause", { hasText: "does not exist" }).waitFor();
     expect(await page.evaluate(CUT_TEXTS)).toEqual([]);
     diagnose();
     await page.locator(".of-ingresses", { hasText: "no ingress controller" }).waitFor();

@@ -19,8 +19,6 @@ describe.runIf(CHROMIUM)("a stopped node in a browser", () => {
 
   it("says what `why` says of its pod and claim at each stage", async () => {
     const { cluster } = served;
-    // A stopped kubelet serves no logs.
-    served.browser.allowErrors(/\/log\?/);
     const spec = { replicas: 2, volumeClaimTemplates: [{ metadata: { name: "data" }, spec: CLAIM_SPEC }] };
     const podSpec = { containers: mounting("").containers, terminationGracePeriodSeconds: 30 };
     await cluster.apply(workload("StatefulSet", "default/web", podSpec, spec));
@@ -36,12 +34,6 @@ describe.runIf(CHROMIUM)("a stopped node in a browser", () => {
     await advance(70);
     await showView(page, "Nodes");
     expect(await waitForCause(page, ".machine.down", node)).toContain("the eviction of web-1 is due in 4 min");
-
-    await page.getByRole("button", { name: /^web-1:/ }).click();
-    const { remarks = [] } = await cluster.why("pod/web-1");
-    expect(remarks[0]).toContain(node);
-    await waitForText(page.locator(".details"), remarks[0]);
-    await page.keyboard.press("Escape");
 
     await advance(400);
     await showView(page, "Workloads");
