@@ -17,7 +17,7 @@ import { ClusterPast } from "./past.js";
 import { momentOf, type OperationJudge } from "./pods.js";
 import { NOW, subtract } from "./spans.js";
 import type { ChangesBeforeFailure } from "./text.js";
-import type { ObjectChange } from "./types.js";
+import type { PastChange } from "./types.js";
 import { listWrites, toChange } from "./writes.js";
 
 export { describeChanges } from "./text.js";
@@ -113,7 +113,7 @@ export function findLastChanges(context: CheckContext, failing: FailingSubject):
     .filter(({ revision }) => revision > Math.max(past.floor, lapse.firstWorked))
     .sort((a, b) => b.revision - a.revision);
 
-  const changes: ObjectChange[] = [];
+  const changes: PastChange[] = [];
   for (const write of writes) {
     if (changes.length === MAX_CHANGES || (changes.length > 0 && write.revision < lapse.recoveredAt)) break;
     const isLater = write.revision > lapse.failedAt;
@@ -123,7 +123,11 @@ export function findLastChanges(context: CheckContext, failing: FailingSubject):
     // The order of a write and a request at the same instant is not known.
     if (isLater) return undefined;
     const helm = findHelmCommand(past, write, change);
-    changes.push({ ...change, time: new Date(objectHistory.timeOf(write.revision)).toISOString(), ...(helm && { helm }) });
+    changes.push({
+      ...change,
+      time: new Date(objectHistory.timeOf(write.revision)).toISOString(),
+      ...(helm && { helm }),
+    });
   }
   return changes.length > 0 ? { changes, isAboutRequests: refusedSince !== undefined } : undefined;
 }

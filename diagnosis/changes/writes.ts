@@ -7,7 +7,7 @@ import { listChangedFields } from "./fields.js";
 import { findWriter, listOwnersOfDifference } from "./managers.js";
 import type { Lifeline } from "./past.js";
 import { NOW } from "./spans.js";
-import type { ObjectChange } from "./types.js";
+import type { PastChange } from "./types.js";
 
 export interface LoggedWrite {
   readonly kind: Kind;
@@ -49,7 +49,12 @@ function isDeletedInTurn(kind: string, object: ConventionalObject): boolean {
   return isDerived(kind, object) || (kind === "Pod" && isEvicted === true);
 }
 
-function isReaction(kind: string, before: ConventionalObject, after: ConventionalObject, change: UntimedChange): boolean {
+function isReaction(
+  kind: string,
+  before: ConventionalObject,
+  after: ConventionalObject,
+  change: UntimedChange,
+): boolean {
   const { manager, fields } = change;
   // An autoscaler decides by itself.
   if (fields.some(({ field }) => field === "spec.replicas")) return isDerived(kind, after) && COMPONENTS.has(manager);
@@ -60,7 +65,7 @@ function isReaction(kind: string, before: ConventionalObject, after: Conventiona
   return formerOwners.length > 0 ? formerOwners.every((owner) => COMPONENTS.has(owner)) : isDerived(kind, after);
 }
 
-type UntimedChange = Omit<ObjectChange, "time" | "helm">;
+type UntimedChange = Omit<PastChange, "time" | "helm">;
 
 /** Returns undefined for a write that changes nothing to depend on, or with which a component reacts. */
 export function toChange({ kind: { kind, schema }, before, after }: LoggedWrite): UntimedChange | undefined {
