@@ -126,9 +126,10 @@ describe.runIf(CHROMIUM)("claims and volumes in a browser", () => {
     const page = await openVolumes();
     await rowOf(page, claim).filter({ hasText: "will be erased" }).waitFor();
     await inspect(page, kind, claim);
-    expect(await statementsAbout(page, claim)).toEqual([
-      expect.stringMatching(/^[^\n]*its files will be erased.*mockube help deleted-/s),
-    ]);
+    const [first, ...others] = await statementsAbout(page, claim);
+    expect(first).toMatch(/^[^\n]*its files will be erased.*mockube help deleted-/s);
+    const lastChange = expect.stringMatching(/^last change before the failure: .* was deleted/);
+    expect(others).toEqual(claim === "data-leaving-0" ? [lastChange] : []);
     await page.close();
   });
   it.each([
