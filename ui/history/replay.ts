@@ -8,7 +8,7 @@ const PAUSE_MS = 10_000;
 /** Fewer moments in which only statuses change are usually retries, such as those of an image pull. */
 const MIN_SERIES_LENGTH = 5;
 
-interface ChangeSeries {
+interface TimelineSeries {
   /** When the series began, or else the rollout that it continues. */
   startTime: number;
   /** Whether an object came or went, or a node changed. At an instant pace, a whole rollout takes one moment. */
@@ -18,10 +18,10 @@ interface ChangeSeries {
 
 const isRollingOut = (object: ObjectSummary | undefined): boolean => object !== undefined && "isRollingOut" in object;
 
-function splitIntoSeries(history: ClusterHistory, isShown: (namespace: string) => boolean): ChangeSeries[] {
+function splitIntoSeries(history: ClusterHistory, isShown: (namespace: string) => boolean): TimelineSeries[] {
   const objects = new Map(history.oldestSnapshot);
   const rolloutStarts = new Map<string, number>();
-  const all: ChangeSeries[] = [];
+  const all: TimelineSeries[] = [];
   let lastTime = Number.NEGATIVE_INFINITY;
   for (const change of history.changes.filter(({ key }) => isOnTimeline(key, isShown))) {
     const { at, key, now } = change;

@@ -1,5 +1,4 @@
 /** The fields of each kind that the web UI displays. */
-import type { GatewayListener } from "../../api/kinds/gateway-api.js";
 import type { ContainerPort, ServicePort } from "../../api/kinds/schema/api/core.v1.js";
 import type { EndpointPort } from "../../api/kinds/schema/api/discovery.v1.js";
 import type { NetworkPolicySpec } from "../../api/kinds/schema/api/networking.v1.js";
@@ -138,7 +137,12 @@ export interface GatewaySummary extends ConditionedSummary {
   readonly kind: "Gateway";
   readonly ip?: string;
   readonly ports: readonly number[];
-  readonly listeners?: readonly Pick<GatewayListener, "name" | "port" | "protocol" | "hostname">[];
+  readonly listeners?: readonly {
+    readonly name: string;
+    readonly port: number;
+    readonly protocol: string;
+    readonly hostname?: string;
+  }[];
 }
 
 /** The web UI treats an HTTPRoute as an Ingress that has parents. */

@@ -46,7 +46,8 @@ describe.runIf(CHROMIUM)("the views in a browser", () => {
       }),
     );
     const page = await openNamespace("waiting", waiting);
-    for (const i of waiting.keys()) await waitForText(page.locator(".box.stuck .cause"), `settings-${i} does not exist`);
+    for (const i of waiting.keys())
+      await waitForText(page.locator(".box.stuck .cause"), `settings-${i} does not exist`);
     await showView(page, "Workloads");
     for (const i of waiting.keys()) await waitForText(page.locator(".group .why"), `settings-${i} does not exist`);
   });
