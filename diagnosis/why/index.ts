@@ -12,6 +12,7 @@ import { ApiError, isNotFound } from "../../server/errors.js";
 import { explainAbsentAddon } from "../built-ins/absent-addons.js";
 import { explainMissingBuiltIn } from "../built-ins/objects.js";
 import { findChains } from "../causes/index.js";
+import { findOwnOrIndirectChains } from "../causes/indirect.js";
 import { describeClockHint } from "../causes/timers.js";
 import { describeChanges, findLastChanges } from "../changes/index.js";
 import type { CheckContext } from "../context.js";
@@ -87,7 +88,7 @@ async function ask(
   const translate = translatorFor(context, await loadTranslator(language));
   const ref: NamedObject = { kind: kind.kind, ...(namespace ? { namespace } : {}), name };
   // The journal knows objects only by the names of their kinds.
-  const ownChains = findChains(context, ref).filter(
+  const ownChains = findOwnOrIndirectChains(context, ref).filter(
     ({ by }) => !isNamesake(kind) || by === "garbage-collector-controller",
   );
 
@@ -138,6 +139,8 @@ export async function explain(
   const history = isInTrouble ? findLastChanges(context, { kind, subject: stored, chains, isFailing }) : undefined;
   const [lastChange, ...earlierChanges] = history?.changes ?? [];
   const changeLines = history ? describeChanges(history, ref.namespace, now) : [];
+  const drain = describeDrain(question);
+  const setup = describeSetup(question, causes);
 
   const text = formatAnswer(question, {
     causes,
@@ -145,11 +148,11 @@ export async function explain(
     clockHint,
     lastChange: changeLines.at(0),
     remarks: [
-      ...describeDrain(question),
+      ...drain,
       ...changeLines.slice(1),
       ...storageLines.map(verbatim),
       ...describeUrls(access, isUntroubled(question, placed)),
-      ...describeSetup(question, causes),
+      ...setup,
       ...otherFaults.slice(0, MAX_OTHER_FAULTS),
     ],
     aboutPods: [
@@ -171,6 +174,7 @@ export async function explain(
     ...withoutEmpty({
       skipped: placed.flatMap(({ role, finding }) => (role === "skipped" ? finding.message : [])),
       refusals,
+      remarks: [...changeLines, ...drain, ...setup].map(toLine),
       findings,
       details: real.details.map(toLine),
       urls: access.urls,

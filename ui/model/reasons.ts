@@ -59,6 +59,10 @@ export interface ObjectExplanation {
   }[];
   /** The commands that were skipped because they are not simulated. */
   readonly skipped?: readonly string[];
+  /** Single lines, such as the last change before a failure. */
+  readonly remarks?: readonly string[];
+  /** The failed operations that are no findings. */
+  readonly refusals?: readonly string[];
   readonly findings?: readonly {
     readonly code: string;
     readonly severity?: string;
@@ -83,6 +87,10 @@ export const isHealthy = ({ reasons, findings = [] }: ObjectExplanation): boolea
 /** Returns the root causes at the end of a chain of reasons. */
 const rootCauses = (reason: ReasonSummary): ReasonSummary[] =>
   reason.below.length === 0 ? [reason] : reason.below.flatMap(rootCauses);
+
+/** Returns the first root cause, without a countdown or the name of its object. */
+export const rootCauseOf = ({ reasons }: ObjectExplanation): string =>
+  (reasons.flatMap(rootCauses).at(0)?.because ?? "").replace(/\.$/, "");
 
 /** Formats an explanation with the root cause first. Returns "" if the object is not waiting. */
 export function summarizeReasons(
@@ -159,8 +167,10 @@ export function summarizeFindings({ findings = [], causes = [], text }: ObjectEx
 /** The reason that an object is waiting, prepared for display. */
 export interface WaitReason {
   readonly text: string;
-  /** The cause without the object's name, for narrow layouts. */
+  /** The first line of a failure's cause, or else what the object waits for, for narrow layouts. */
   readonly short: string;
+  /** What becomes of the pods, if the cause is their node. */
+  readonly outlook?: readonly string[];
   /** Whether the cause will not resolve by itself. */
   readonly isStuck: boolean;
   /** The pods that cause the wait, with their states when the reason was reported. */
@@ -181,12 +191,14 @@ export function waitReason(
     about?.kind === "Pod" ? keyOf("Pod", about.namespace ?? "", about.name) : [],
   );
   const [first] = allCauses;
-  const short = (first?.because ?? "").replace(/\.$/, "");
+  const failure = explained.causes?.find(({ isFailure }) => isFailure);
+  const [headline, ...facts] = failure?.message.split("\n") ?? [];
   return {
     text: summarizeReasons(explained, texts),
-    short,
+    short: headline ?? rootCauseOf(explained),
+    ...(failure && first?.about?.kind === "Node" && { outlook: facts }),
     // A failure may be retried too, but the retries do not end it.
-    isStuck: !first?.next || explained.causes?.some(({ isFailure }) => isFailure) === true,
+    isStuck: !first?.next || failure !== undefined,
     causes: [...new Set(pods)].map((pod) => [pod, podState(snapshot, pod)]),
   };
 }
@@ -208,6 +220,8 @@ export interface Details {
   readonly findings?: readonly ShownFinding[];
   /** Takes the place of `why` if a fix has several steps. */
   readonly causes?: readonly ShownFinding[];
+  /** What `mockube why` adds to the causes, such as the last change before a failure. */
+  readonly remarks?: readonly string[];
   /** One message for each container command that was skipped rather than run. */
   readonly skipped?: readonly string[];
   /** The facts about a volume, or about the volume of a claim. */

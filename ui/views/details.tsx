@@ -18,6 +18,7 @@ import { type PageProps, type PageState, shownSnapshot } from "../state/page-sta
 import type { Texts } from "../texts/index.js";
 import { Commands } from "./commands.js";
 import { EventList, latestEvents } from "./events.js";
+import { GatewayFacts } from "./gateway-facts.js";
 import { HiddenCauses } from "./hidden-causes.js";
 import { Log } from "./log.js";
 import { AccessFacts, BlockedRoutes, useBlockedRoutes } from "./network-facts.js";
@@ -115,15 +116,25 @@ function PastState({ of: object, texts }: SummaryProps) {
 function Facts({ of: object, state }: { readonly of: ObjectSummary | undefined; readonly state: PageState }) {
   const props = { snapshot: shownSnapshot(state), texts: state.texts, hidesCauses: hidesCauses(state) };
   if (object?.kind === "Pod") return <PodFacts of={object} {...props} />;
+  if (object?.kind === "Gateway") return <GatewayFacts of={object} texts={state.texts} />;
   return object?.kind === "Service" ? <ServiceFacts of={object} {...props} /> : null;
 }
 
+const Sentences = ({ of: sentences = [] }: { readonly of: readonly string[] | undefined }) =>
+  sentences.map((sentence) => (
+    <p class="why" key={sentence}>
+      <WithCode text={sentence} />
+    </p>
+  ));
+
 /** Renders the server's explanation of the object, and its log. Both exist only for the present. */
 function Diagnosis({ of, state, actions }: DetailsProps) {
-  const { key, why, causes, isSettled, findings, skipped, storage } = of;
+  const { key, why, causes, isSettled, findings, remarks, skipped, storage } = of;
   const { texts, history, lab } = state;
   const object = history.currentSnapshot.get(key);
   const isFailing = object?.kind === "Pod" && displayStateOf(object) === "failing";
+  const isWaiting = why && !isSettled;
+  const otherFindings = findings?.filter(({ isLeading }) => !isLeading) ?? [];
   function renderStatement(statement: ShownFinding, isFault = false) {
     const text = [statement, ...(statement.steps ?? [])].map((part) => part.text).join("\n");
     return (
@@ -136,18 +147,17 @@ function Diagnosis({ of, state, actions }: DetailsProps) {
     <>
       <HiddenCauses state={state} actions={actions} nextFocus="details" />
       {findings?.map((finding) => finding.isLeading && renderStatement(finding))}
-      {why && !isSettled && (
+      {isWaiting && (
         <>
           <h3>{storage ? texts.needsAttention : texts.why}</h3>
           {(causes ?? [{ text: why }]).map((cause) => renderStatement(cause, isFailing))}
         </>
       )}
-      {findings?.map((finding) => !finding.isLeading && renderStatement(finding))}
-      {skipped?.map((sentence) => (
-        <p class="why" key={sentence}>
-          <WithCode text={sentence} />
-        </p>
-      ))}
+      <Sentences of={remarks} />
+      {/* Without a heading, their fixes would pass for further steps of the cause's fix. */}
+      {isWaiting && otherFindings.length > 0 && <h3>{texts.otherFindings}</h3>}
+      {otherFindings.map((finding) => renderStatement(finding))}
+      <Sentences of={skipped} />
       {storage && (
         <>
           <h3>{texts.storage}</h3>
@@ -184,7 +194,7 @@ function ObjectEvents({ objectKey, state }: { readonly objectKey: string; readon
   return (
     <>
       <h3>{state.texts.events}</h3>
-      <EventList events={events.slice(0, MAX_EVENTS)} />
+      <EventList events={events.slice(0, MAX_EVENTS)} state={state} />
       {events.length > MAX_EVENTS && <p class="empty">{state.texts.more(events.length - MAX_EVENTS)}</p>}
     </>
   );
