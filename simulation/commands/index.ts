@@ -1,3 +1,4 @@
+import { withAppletOptions } from "../lib/command-line/applets.js";
 import type { Program } from "../kernel/program.js";
 import { withErrorReporting } from "../lib/command-line/complain.js";
 import { SHELL_PROGRAMS } from "../shell/index.js";
@@ -13,7 +14,7 @@ export const COMMANDS: Readonly<Record<string, Program>> = {
   ...Object.fromEntries(
     Object.entries<Program>({ ...files, ...text, ...editors, ...system, ...network }).map(([name, program]) => [
       name,
-      withErrorReporting(program),
+      withErrorReporting(withAppletOptions(name, program)),
     ]),
   ),
   ...SHELL_PROGRAMS,

@@ -1,5 +1,6 @@
 /** Copies and removes whole trees of files. */
 
+import { fileTypeOf } from "../../lib/text/modes.js";
 import { isWithin } from "../../../api/machinery/paths.js";
 import { SystemError, tryCall, unlessFailsWith, WriteError } from "../../errors.js";
 import { mayChangeOwners } from "../../files/capabilities.js";
@@ -117,6 +118,18 @@ async function copyFile(
   return 0;
 }
 
+async function copySpecialFile(process: Process, to: string, stat: Stat, options: CopyFileOptions): Promise<number> {
+  const { files } = process;
+  if (!stat.pipe) refuse("copying a device or a socket");
+  const isCreated = await tryOrReport(process, `can't create '${to}'`, () => {
+    if (lstatIfExists(files, to)) files.remove(to);
+    files.makePipe(to, stat.mode);
+    preserveAttributes(files, to, stat, options);
+    return true;
+  });
+  return isCreated ? 0 : 1;
+}
+
 /** Whether `path` is inside `folder`, or is the folder itself. The path need not exist yet. */
 function isBelow(files: ProcessFiles, path: string, folder: string): boolean {
   // Check the path itself if it exists, and otherwise its parent.
@@ -198,7 +211,12 @@ export async function copy(process: Process, from: string, to: string, options: 
   if (existing && (options.noClobber || (options.onlyIfNewer && existing.modified >= stat.modified))) return 0;
 
   await options.onCopied?.(from, to);
-  if (stat.kind === "file" && !options.link) return copyFile(process, from, to, stat, options);
+  if (stat.kind === "file" && !options.link) {
+    // A recursive copy makes another file of the same type, where a plain one reads the source.
+    if (options.recursive && fileTypeOf(stat) !== "f") return copySpecialFile(process, to, stat, options);
+    if (stat.pipe || (existing && files.kind(to) && files.stat(to).pipe)) refuse("copying through a named pipe");
+    return copyFile(process, from, to, stat, options);
+  }
   const isCreated = await tryOrReport(
     process,
     `can't create ${options.link === "hard" ? "link" : "symlink"} '${to}'`,

@@ -1,3 +1,4 @@
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { SystemError, WriteError } from "../../errors.js";
 import type { Stat } from "../../files/node.js";
 import type { Process, Program } from "../../kernel/program.js";
@@ -105,11 +106,14 @@ async function copyBlocks(
 }
 
 /** Formats the statistics that dd prints at its end, as far as the operand `status` allows. */
-function formatTotals(totals: DdTotals, status: string | undefined, elapsedMs: number): string {
+function formatTotals(totals: DdTotals, status: string | undefined, elapsedMs: number, outputSize?: number): string {
   if (status === "none") return "";
   const { fullBlocks, partialBlocks, bytes, failed } = totals;
   const blocksIn = `${fullBlocks + Number(failed?.isFull === true)}+${partialBlocks + Number(failed?.isFull === false)}`;
-  const records = `${blocksIn} records in\n${fullBlocks}+${partialBlocks} records out\n`;
+  const blocksOut = outputSize
+    ? `${Math.floor(bytes / outputSize)}+${Math.sign(bytes % outputSize)}`
+    : `${fullBlocks}+${partialBlocks}`;
+  const records = `${blocksIn} records in\n${blocksOut} records out\n`;
   if (status === "noxfer") return records;
   const seconds = Math.max(elapsedMs / 1000, 0.000001);
   return `${records}${bytes} bytes (${formatHumanSize(bytes)}B) copied, ${seconds.toFixed(6)} seconds, ${formatHumanSize(bytes / seconds)}B/s\n`;
@@ -126,6 +130,11 @@ export const dd: Program = async (process) => {
   const skip = numberOperand("skip", 0);
   const offset = numberOperand("seek", 0) * blockSize;
 
+  if (offset > 0 && (operands.get("of") ?? "/dev/").startsWith("/dev/")) refuse("seek in a stream");
+  const outputBlockSize = numberOperand("bs", numberOperand("obs", 512));
+  if (outputBlockSize !== blockSize && offset > 0) refuse("seek with two block sizes");
+  if (/sparse|fdatasync/.test(operands.get("conv") ?? "")) refuseInApplet(process, `conv=${operands.get("conv")}`);
+
   const startTime = process.now();
   const source = operands.get("if") ?? "-";
   const path = operands.get("of");
@@ -135,7 +144,9 @@ export const dd: Program = async (process) => {
   const totals = await copyBlocks(process, source, output, { blockSize, skip, maxBlocks, offset });
   output.close();
 
-  const statistics = formatTotals(totals, operands.get("status"), process.now() - startTime);
+  // Without `bs`, the input is collected into blocks of the output's size.
+  const collectedSize = operands.has("bs") || totals.failed ? undefined : outputBlockSize;
+  const statistics = formatTotals(totals, operands.get("status"), process.now() - startTime, collectedSize);
   if (totals.failed) return reportWriteError(process, totals.failed.error, statistics);
   if (statistics) await process.stderr.write(statistics);
   return 0;
@@ -161,6 +172,7 @@ export const truncate: Program = async (process) => {
   const size = parseSize(digits);
   if (size === undefined)
     throw new UsageError(text === undefined ? "you must specify '-s'" : `invalid number '${text}'`);
+  if (!/^\d+(?:[bcwkKMG]|[kMG]B)?$/.test(text ?? "")) refuseInApplet(process, `the size ${text}`);
   return forEachOperand(process, options.operands, (path) => {
     if (options.has("c") && !process.files.kind(path)) return;
     const handle = process.files.open(path, { write: true, create: true });

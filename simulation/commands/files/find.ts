@@ -1,3 +1,5 @@
+import { tryCall, unlessFailsWith } from "../../errors.js";
+import { refuse } from "../../lib/command-line/options.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { printError, tryOrReport } from "../../lib/command-line/complain.js";
 import { withRegexLimit } from "../../lib/regex/index.js";
@@ -21,7 +23,7 @@ async function visit(context: VisitContext, path: string, depth: number, parent?
   const { files } = process;
   await process.turn();
   const stat = await tryOrReport(process, path, () =>
-    followLinks && files.kind(path) ? files.stat(path) : files.lstat(path),
+    (followLinks && unlessFailsWith("ENOENT", () => files.stat(path))) || files.lstat(path),
   );
   if (!stat) {
     walk.exitCode = 1;
@@ -65,6 +67,7 @@ async function visitChildren(context: VisitContext, path: string, depth: number,
 export const find: Program = async (process) => {
   const args = process.args.slice(1);
   const followLinks = args[0] === "-L" || args.includes("-follow");
+  if (args[0] === "-H" && args.some((word) => tryCall(() => process.files.readLink(word)))) refuse("-H with a link");
   if (/^-[HLP]$/.test(args[0] ?? "")) args.shift();
   // The expression starts at the first option, `!` or `(`. The arguments before it are paths.
   const expressionStart = args.findIndex((word) => /^-.|^[!(]$/.test(word));

@@ -1,3 +1,4 @@
+import { isApplet } from "../../lib/command-line/applets.js";
 import { createGunzip, createGzip } from "node:zlib";
 import { SystemError, WriteError } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
@@ -35,7 +36,7 @@ async function convert(process: Process, path: string, options: CommandOptions, 
   const { files } = process;
   const { mode, modified } = files.stat(path);
   files.setMode(target, mode);
-  files.setTime(target, modified);
+  if (!isApplet(process)) files.setTime(target, modified);
   if (!options.has("k")) files.remove(path);
 }
 

@@ -1,14 +1,15 @@
 /** `ls`, with the output format of GNU coreutils or of busybox, depending on the image. */
 
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import { compareValues } from "../../../api/machinery/compare.js";
 import type { Stat } from "../../files/node.js";
 import { isGnu, lookUpName, readGroups, readUsers } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { forEachOperand, printError } from "../../lib/command-line/complain.js";
-import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, refuse } from "../../lib/command-line/options.js";
 import { textWidth } from "../../lib/terminal/width.js";
 import { formatColumns } from "../../lib/text/columns.js";
-import { parseTimeZone, strftime } from "../../lib/text/dates.js";
+import { strftime } from "../../lib/text/dates.js";
 import { formatMode } from "../../lib/text/modes.js";
 import { formatGnuSize, formatHumanSize, formatRoundedSize, roundUpToBlocks } from "../../lib/text/sizes.js";
 import { join } from "./copying.js";
@@ -24,11 +25,12 @@ const OPTIONS = `
   a,all A,almost-all h,human-readable R,recursive r,reverse d,directory i,inode Q,quote-name --full-time --color:: --group-directories-first
   1CxLHFplnsSXctukgoGUw:T:
 `;
-const GNU_OPTIONS = "B,ignore-backups --time-style: mNZ";
+const GNU_OPTIONS = "B,ignore-backups --time-style: mN";
 const HALF_A_YEAR_MS = (3600 * 24 * 365 * 1000) / 2;
 /** If a file's timestamp is at least this far in the future, `ls -l` shows the year instead of the time of day. */
 const FUTURE_TOLERANCE_MS = 15 * 60_000;
 const DEFAULT_LINE_WIDTH = 80;
+const MIN_LINE_WIDTH = 8;
 
 // Mode bits.
 const ANY_EXECUTE = 0o111;
@@ -82,10 +84,12 @@ function sortFiles(items: readonly LsFile[], options: CommandOptions): readonly 
 }
 
 /** The character that `-F` and `-p` add to a name. */
-function typeIndicator({ kind, mode }: Stat, options: CommandOptions): string {
+function typeIndicator({ kind, mode, pipe, isSocket }: Stat, options: CommandOptions): string {
   if (kind === "directory") return options.has("F") || options.has("p") ? "/" : "";
   if (!options.has("F")) return "";
   if (kind === "link") return "@";
+  if (pipe) return "|";
+  if (isSocket) return "=";
   return mode & ANY_EXECUTE ? "*" : "";
 }
 
@@ -135,7 +139,7 @@ class Listing {
     this.isColoured = this.shouldUseColours();
     this.users = readUsers(process.files);
     this.groups = readGroups(process.files);
-    this.zone = parseTimeZone(process.env.get("TZ"));
+    this.zone = findTimeZone(process);
   }
 
   private shouldUseColours(): boolean {
@@ -219,6 +223,7 @@ class Listing {
   }
 
   private formatName({ name, path, stat }: LsFile): string {
+    if (/\p{Cc}/u.test(name) && (this.isTerminal || !this.isGnu)) refuse("showing a control character in a name");
     const displayName = this.options.has("Q") ? JSON.stringify(name) : name;
     const text = this.isColoured ? this.colourize(displayName, stat) : displayName;
     if (this.isLong && stat.kind === "link") return `${text} -> ${this.process.files.readLink(path)}`;
@@ -287,6 +292,9 @@ class Listing {
 
 export const ls: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS + (isGnu(process.files) ? GNU_OPTIONS : ""));
+  // Files have no access time.
+  if (options.has("u")) refuse("the time of the last access");
+  if (options.has("w") && Number(options.value("w")) < MIN_LINE_WIDTH) refuse("such a narrow line");
   const listing = new Listing(process, options);
   const paths = options.operands.length > 0 ? options.operands : ["."];
   // An operand that is a symlink is followed by default, but not with a long format, `-d` or `-F`.

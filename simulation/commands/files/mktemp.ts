@@ -2,7 +2,7 @@ import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { printError } from "../../lib/command-line/complain.js";
-import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
 import { join } from "./copying.js";
 
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
@@ -13,8 +13,9 @@ const BUSYBOX_MIN_XS = 6;
 /** Returns the template with its folder, such as `/tmp/tmp.XXXXXX`. */
 function resolveTemplate({ files, env }: Process, options: CommandOptions): string {
   const [template] = options.operands;
-  const folder = options.value("p") ?? env.get("TMPDIR") ?? "/tmp";
+  const folder = options.value("p") ?? (env.get("TMPDIR") || "/tmp");
   if (template === undefined) return join(folder, `tmp.${"X".repeat(isGnu(files) ? 10 : 6)}`);
+  if (template.startsWith("/") && (options.has("p") || options.has("t"))) refuse("an absolute template in a folder");
   return options.has("p") || options.has("t") ? join(folder, template) : template;
 }
 

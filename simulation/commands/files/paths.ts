@@ -1,4 +1,5 @@
 /** Small commands for paths. */
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { posix } from "node:path";
 import { SystemError, tryCall } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
@@ -6,7 +7,7 @@ import { isGnu } from "../../files/users.js";
 import { resolveExecutablePath } from "../../kernel/find.js";
 import type { Program } from "../../kernel/program.js";
 import { forEachOperand, printError, printingProgram } from "../../lib/command-line/complain.js";
-import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
 import { baseName, join, lstatIfExists, parentOf } from "./copying.js";
 
 /** Removes a suffix, unless it is the whole name. */
@@ -16,7 +17,7 @@ function stripSuffix(name: string, suffix: string | undefined): string {
 }
 
 export const basename = printingProgram((process) => {
-  const options = readOptions(process.args, "+ a,multiple s,suffix: z", "operand");
+  const options = readOptions(process.args, "+ a,multiple s,suffix:", "operand");
   const [first, suffix, extra] = options.operands;
 
   const areAllOperandsPaths = options.has("a") || options.has("s");
@@ -29,6 +30,7 @@ export const basename = printingProgram((process) => {
 
 export const dirname = printingProgram((process) => {
   const { operands } = readOptions(process.args, "", "operand");
+  if (operands.length > 1) refuseInApplet(process, "several operands");
   return operands.map((path) => `${parentOf(path)}\n`).join("");
 });
 
@@ -46,7 +48,7 @@ export function realPath(
 ): string {
   if (files.kind(path) || missing === "none") return files.real(path);
 
-  const isDanglingLink = lstatIfExists(files, path)?.kind === "link";
+  const isDanglingLink = (missing === "any" ? tryCall(() => files.lstat(path)) : lstatIfExists(files, path))?.kind === "link";
   if (isDanglingLink) {
     if (++links.count > MAX_DANGLING_LINKS) throw new SystemError("ELOOP");
     const target = files.readLink(path);
@@ -74,12 +76,15 @@ export const realpath: Program = async (process) => {
     process.args,
     "e,canonicalize-existing m,canonicalize-missing q,quiet z,zero --relative-to: s",
   );
+  if (options.operands.length < process.args.length - 1) refuseInApplet(process, "options");
   const { files } = process;
   const relativeTo = options.value("relative-to");
   const terminator = options.has("z") ? "\0" : "\n";
   if (options.operands.length === 0) throw new UsageError("missing operand");
   return forEachOperand(process, options.operands, async (path) => {
     const absolutePath = realPath(files, path, allowedMissingNames(options));
+    if (options.has("s") && (relativeTo !== undefined || absolutePath !== posix.resolve(files.folder, path)))
+      refuse("-s with symbolic links or --relative-to");
     const shownPath = relativeTo === undefined ? absolutePath : relativePath(realPath(files, relativeTo), absolutePath);
     await process.stdout.write(shownPath + terminator);
   });
@@ -93,12 +98,14 @@ export const readlink: Program = async (process) => {
   );
   const { files } = process;
   const canonicalizes = ["f", "e", "m"].some(options.has);
+  if (options.operands.length > 1) refuseInApplet(process, "several operands");
+  const end = options.has("n") && options.operands.length === 1 ? "" : "\n";
 
   let code = 0;
   for (const path of options.operands) {
     try {
       const text = canonicalizes ? realPath(files, path, allowedMissingNames(options)) : files.readLink(path);
-      await process.stdout.write(text + (options.has("n") ? "" : "\n"));
+      await process.stdout.write(text + end);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       if (options.has("v")) await printError(process, `${path}: ${error.message}`);

@@ -1,4 +1,6 @@
 /** The `stat` and `file` commands. */
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import { isWithin } from "../../../api/machinery/paths.js";
 import type { MountInfo, Stat } from "../../files/node.js";
 import { lookUpName, readGroups, readUsers } from "../../files/users.js";
@@ -6,15 +8,20 @@ import type { Process, Program } from "../../kernel/program.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import { forEachOperand } from "../../lib/command-line/complain.js";
 import { checkedWidth } from "../../lib/command-line/numbers.js";
-import { CommandError, readOptions } from "../../lib/command-line/options.js";
+import { CommandError, readOptions, refuse } from "../../lib/command-line/options.js";
 import { decodeSedEscapes } from "../../lib/regex/replace.js";
-import { parseTimeZone, strftime } from "../../lib/text/dates.js";
-import { formatMode } from "../../lib/text/modes.js";
+import { strftime } from "../../lib/text/dates.js";
+import { formatMode, type FileType, fileTypeOf } from "../../lib/text/modes.js";
 import { roundUpToBlocks } from "../../lib/text/sizes.js";
 
-const KINDS = { file: "regular file", directory: "directory", link: "symbolic link", socket: "socket" } as const;
-const TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000, socket: 0o140000 } as const;
-const typeOf = ({ kind, isSocket }: Stat): keyof typeof KINDS => (isSocket ? "socket" : kind);
+const TYPES: Readonly<Record<FileType, { readonly name: string; readonly bits: number }>> = {
+  f: { name: "regular file", bits: 0o100000 },
+  d: { name: "directory", bits: 0o040000 },
+  l: { name: "symbolic link", bits: 0o120000 },
+  s: { name: "socket", bits: 0o140000 },
+  p: { name: "fifo", bits: 0o010000 },
+  c: { name: "character special file", bits: 0o020000 },
+};
 /** The device number reported for all files. Inode numbers are unique across file systems. */
 const DEVICE = 0x39;
 
@@ -27,9 +34,11 @@ export function findMount(mounts: readonly MountInfo[], realPath: string): Mount
 /** Returns the value of each format directive, by its letter: `s` for `%s`, and so on. */
 function fileDirectives(process: Process, path: string, stat: Stat): Readonly<Record<string, () => string | number>> {
   const { files } = process;
-  const zone = parseTimeZone(process.env.get("TZ"));
+  const zone = findTimeZone(process);
   const time = (): string => strftime("%Y-%m-%d %H:%M:%S.%N %z", stat.modified, zone);
   const seconds = (): number => Math.floor(stat.modified / 1000);
+  const type = fileTypeOf(stat);
+  const deviceNumber = (): number => (type === "c" ? refuse("the number of a device") : 0);
   const linkSuffix = (): string => (stat.kind === "link" ? ` -> ${files.readLink(path)}` : "");
   return {
     n: () => path,
@@ -41,8 +50,8 @@ function fileDirectives(process: Process, path: string, stat: Stat): Readonly<Re
     o: () => 4096,
     a: () => stat.mode.toString(8),
     A: () => formatMode(stat),
-    f: () => (stat.mode | TYPE_BITS[typeOf(stat)]).toString(16),
-    F: () => (typeOf(stat) === "file" && stat.size === 0 ? "regular empty file" : KINDS[typeOf(stat)]),
+    f: () => (stat.mode | TYPES[type].bits).toString(16),
+    F: () => (type === "f" && stat.size === 0 ? "regular empty file" : TYPES[type].name),
     u: () => stat.uid,
     g: () => stat.gid,
     U: () => lookUpName(readUsers(files), stat.uid) ?? "UNKNOWN",
@@ -52,8 +61,8 @@ function fileDirectives(process: Process, path: string, stat: Stat): Readonly<Re
     d: () => DEVICE,
     D: () => DEVICE.toString(16),
     m: () => findMount(files.mounts(), files.real(path)).path,
-    t: () => 0,
-    T: () => 0,
+    t: deviceNumber,
+    T: deviceNumber,
     x: time,
     y: time,
     z: time,
@@ -115,6 +124,10 @@ export const stat: Program = async (process) => {
     options.value("printf") ??
     options.value("c") ??
     (options.has("t") ? "%n %s %b %f %u %g %D %i %h %t %T %X %Y %Z %W %o" : undefined);
+  const chosenFormat = (options.value("printf") ?? options.value("c") ?? "").replaceAll("%%", "");
+  // Files have no access time.
+  if (/%[-\d]*[xX]/.test(chosenFormat)) refuse("the time of the last access");
+  if (/%(?![-\d]*[a-zA-Z])/.test(chosenFormat)) refuse(`the format '${format}'`);
   return forEachOperand(
     process,
     options.operands,
@@ -129,22 +142,19 @@ export const stat: Program = async (process) => {
   );
 };
 
-/** Detects a file's type from its first bytes, and returns the description that `file` prints. */
+const INTERPRETERS: Readonly<Record<string, string>> = { sh: "POSIX shell", bash: "Bourne-Again shell" };
+
+/** Returns what `file` prints for plain text. It knows thousands of other formats, and tells details of each. */
 function describeContents(bytes: Uint8Array): string {
-  const text = Buffer.from(bytes);
-  const magic = text.toString("latin1", 0, 8);
-  const shebang = /^#!\s*(\S+)/.exec(text.toString("latin1", 0, 80));
   if (bytes.length === 0) return "empty";
-  if (shebang)
-    return `${/\b(ba|da|a)?sh$/.test(shebang[1]) ? "POSIX shell" : `a ${shebang[1]}`} script, ASCII text executable`;
-  if (magic.startsWith("\x7fELF")) return "ELF 64-bit LSB executable";
-  if (magic.startsWith("\x1f\x8b")) return "gzip compressed data";
-  if (magic.startsWith("\x89PNG")) return "PNG image data";
-  if (magic.startsWith("PK\x03\x04")) return "Zip archive data";
-  if (text.toString("latin1", 257, 262) === "ustar") return "POSIX tar archive";
-  if (text.includes(0)) return "data";
-  if (text.every((byte) => byte < 128)) return /^\s*[[{]/.test(text.toString()) ? "JSON text data" : "ASCII text";
-  return text.toString().includes("\ufffd") ? "data" : "Unicode text, UTF-8 text";
+  const text = Buffer.from(bytes).toString();
+  // Control characters, long lines, a missing last newline and a leading number all change the description.
+  if (/[^\P{Cc}\t\n]|\ufffd|^\ufeff|^\d{6}|^[<%]|.{300}|[^\n]$/u.test(text)) refuse("recognizing this format");
+  const encoding = /^[\0-~]*$/.test(text) ? "ASCII text" : "Unicode text, UTF-8 text";
+  if (/^\s*[[{]/.test(text)) return unlessThrows(() => JSON.parse(text)) ? "JSON text data" : encoding;
+  if (!text.startsWith("#!")) return encoding;
+  const name = /^#! ?(?:\/bin\/(sh)|(?:\/usr)?\/bin\/(?:env )?(bash))\s/.exec(text)?.slice(1).join("");
+  return `${INTERPRETERS[name ?? refuse("recognizing this interpreter")]} script, ${encoding} executable`;
 }
 
 export const file: Program = async (process) => {
@@ -152,8 +162,11 @@ export const file: Program = async (process) => {
   const { files } = process;
   const describeFile = (path: string): string => {
     const found = options.has("L") ? files.stat(path) : files.lstat(path);
-    if (found.kind === "link") return `symbolic link to ${files.readLink(path)}`;
-    return found.kind === "directory" ? "directory" : describeContents(files.read(path, 4096));
+    if (found.kind === "link") return `${files.kind(path) ? "" : "broken "}symbolic link to ${files.readLink(path)}`;
+    const type = fileTypeOf(found);
+    if (type === "c") refuse("describing a device");
+    if (type === "p") return "fifo (named pipe)";
+    return type === "f" ? describeContents(files.read(path, 1024 ** 2)) : TYPES[type].name;
   };
   const printType = (path: string): Promise<void> =>
     process.stdout.write(`${options.has("b") ? "" : `${path}: `}${describeFile(path)}\n`);

@@ -1,3 +1,4 @@
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { createHash } from "node:crypto";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program, ProgramInput } from "../../kernel/program.js";
@@ -26,7 +27,11 @@ async function verifyChecksums(process: Process, path: string, algorithm: string
   for await (const line of readTextLines(process, openInput(process, path))) {
     // A line is `CHECKSUM NAME` with one or two spaces, or `CHECKSUM *NAME` for binary mode.
     const [, expected, name] = /^([\da-f]+) [ *]?(.*)$/i.exec(line) ?? [];
-    if (name === undefined || expected.length !== hexLength) continue;
+    if (name === undefined || expected.length !== hexLength) {
+      // GNU skips such a line.
+      refuseInApplet(process, "a line without a checksum");
+      continue;
+    }
     total++;
     const code = await eachInput(process, [name], async (input) => {
       const isMatch = (await computeChecksum(input, algorithm)) === expected.toLowerCase();
@@ -52,13 +57,17 @@ const createChecksumCommand =
   (algorithm: string): Program =>
   async (process) => {
     const options = readOptions(process.args, "c,check s,status b,binary t,text w");
-    const [listPath = "-"] = options.operands;
     if (options.has("c")) {
-      const verify = (): Promise<number> => verifyChecksums(process, listPath, algorithm, options.has("s"));
-      return (await tryOrReport(process, `can't open '${listPath}'`, verify)) ?? 1;
+      let code = 0;
+      for (const path of options.operands.length > 0 ? options.operands : ["-"]) {
+        const verify = (): Promise<number> => verifyChecksums(process, path, algorithm, options.has("s"));
+        code = Math.max(code, (await tryOrReport(process, `can't open '${path}'`, verify)) ?? 1);
+      }
+      return code;
     }
+    const marker = options.has("b") && isGnu(process.files) ? "*" : " ";
     return eachInput(process, options.operands, async (input, path) => {
-      await process.stdout.write(`${await computeChecksum(input, algorithm)}  ${path}\n`);
+      await process.stdout.write(`${await computeChecksum(input, algorithm)} ${marker}${path}\n`);
     });
   };
 

@@ -1,15 +1,17 @@
+import { refuseInApplet, isApplet } from "../../lib/command-line/applets.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import { createGunzip, createGzip } from "node:zlib";
 import { isWithin } from "../../../api/machinery/paths.js";
 import { isYieldDue, STEPS_PER_ITEM } from "../../../api/machinery/work.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program, ProgramInput, ProgramOutput } from "../../kernel/program.js";
 import { printError, printErrorAndReturn, tryOrReport } from "../../lib/command-line/complain.js";
-import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
 import { compileWildcard } from "../../lib/glob/wildcard.js";
-import { readTextLines } from "../../lib/io/bytes.js";
+import { readTextLines, fromBytes } from "../../lib/io/bytes.js";
 import { inputFromChunks, openInput, openOutputFile, readChunks } from "../../lib/io/streams.js";
 import { ENTRY_OVERHEAD } from "../../lib/process/memory.js";
-import { type DateZone, parseTimeZone, strftime } from "../../lib/text/dates.js";
+import { type DateZone, strftime } from "../../lib/text/dates.js";
 import { formatMode } from "../../lib/text/modes.js";
 import { createArchive } from "./archive/create.js";
 import { createExtractor } from "./archive/extract.js";
@@ -101,7 +103,7 @@ async function writeArchive(
   isZipped: boolean,
 ): Promise<number> {
   const paths = [...options.operands, ...(await readListFiles(process, options, "T"))];
-  if (paths.length === 0) throw new UsageError("empty archive");
+  if (paths.length === 0 && !(options.has("T") && isGnu(process.files))) throw new UsageError("empty archive");
   let code = 0;
   const archiveOptions = {
     followLinks: options.has("h"),
@@ -119,35 +121,41 @@ async function writeArchive(
   return code;
 }
 
+/** The first bytes of the formats bzip2, xz and Zstandard. */
+const OTHER_COMPRESSION = /^(?:BZh\d1AY|\xfd7zXZ|\x28\xb5\x2f\xfd)/;
+
 /** Decompresses the input if it starts with gzip's magic number, 1f 8b. */
-async function gunzipIfNeeded(process: Process, input: ProgramInput): Promise<ProgramInput> {
+async function gunzipIfNeeded({ process, options }: TarTask, input: ProgramInput): Promise<ProgramInput> {
   const first = await input.read();
-  if (first) input.unread(first);
-  return first?.[0] === 0x1f && (first.length < 2 || first[1] === 0x8b)
-    ? inputFromChunks(streamThroughZlib(process, readChunks(input), createGunzip()))
-    : input;
+  if (!first) return input;
+  input.unread(first);
+  if (OTHER_COMPRESSION.test(fromBytes(first.subarray(0, 8)))) refuse("this kind of compression");
+  if (first[0] !== 0x1f || (first.length > 1 && first[1] !== 0x8b)) return input;
+  // GNU recognizes the compression only in a file that it opens itself.
+  if (isGnu(process.files) && !options.has("z") && (options.value("f") ?? "-") === "-")
+    throw new ArchiveError("Archive is compressed. Use -z option");
+  return inputFromChunks(streamThroughZlib(process, readChunks(input), createGunzip()));
 }
 
-async function extractOrList(
-  { process, options, isExcluded, onMember }: TarTask,
-  archive: ProgramInput,
-): Promise<number> {
+async function extractOrList(task: TarTask, archive: ProgramInput): Promise<number> {
+  const { process, options, isExcluded, onMember } = task;
   const names = [...options.operands, ...(await readListFiles(process, options, "T"))];
   const requestedNames = names.map(trimTrailingSlashes);
   const foundNames = new Set<string>();
   const stripComponents = Number(options.value("strip-components") ?? 0);
-  const isRoot = process.files.user.uid === 0;
-  const extract = createExtractor(process, {
+  // BusyBox keeps modes for any user.
+  const keepsModes = process.files.user.uid === 0 || isApplet(process);
+  const { extract, finish } = createExtractor(process, {
     stripComponents,
     keepTime: !options.has("m"),
     keepOwner: !options.has("o"),
-    keepMode: options.has("p") || (isRoot && !options.has("no-same-permissions")),
+    keepMode: options.has("p") || (keepsModes && !options.has("no-same-permissions")),
     keepOld: options.has("k"),
     overwrite: options.has("overwrite"),
   });
 
   let code = 0;
-  const input = await gunzipIfNeeded(process, archive);
+  const input = await gunzipIfNeeded(task, archive);
   // GNU tar ends with the archive, unless it has to wait for gzip.
   const endsAt = isGnu(process.files) && input === archive ? "record" : "input";
   await readArchive(input, endsAt, async (member, bytes) => {
@@ -165,6 +173,7 @@ async function extractOrList(
     const isExtracted = await extract(member, bytes);
     if (!isExtracted) code = 1;
   });
+  finish();
   if (code !== 0 && isGnu(process.files)) await printError(process, "error exit delayed from previous errors");
 
   for (const name of requestedNames) {
@@ -183,7 +192,7 @@ export const tar: Program = async (process) => {
 
 /** Lists members for `-t` and `-v`. Two of these options, as in `-tv` or `-vv`, select the long format. */
 function createMemberPrinter(process: Process, options: CommandOptions, output: ProgramOutput): TarTask["onMember"] {
-  const zone = parseTimeZone(process.env.get("TZ"));
+  const zone = findTimeZone(process);
   const verbosity = options.values("v").length + (options.has("t") ? 1 : 0);
   const isGnuTar = isGnu(process.files);
   return async (member) => {
@@ -192,6 +201,7 @@ function createMemberPrinter(process: Process, options: CommandOptions, output: 
 }
 
 async function run(process: Process): Promise<number> {
+  if (/^[a-zA-Z]*[CTX][a-zA-Z]/.test(process.args[1] ?? "")) refuseInApplet(process, "this order of letters");
   const options = readOptions(expandOldStyleOptions(process.args), OPTIONS);
   const modes = ["c", "x", "t"].filter(options.has);
   if (modes.length !== 1) throw new UsageError("must specify one of -c, -x and -t");

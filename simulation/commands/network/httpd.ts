@@ -1,5 +1,7 @@
 /** Busybox's web server. It serves the files in a folder, and runs the CGI scripts in that folder's `cgi-bin`. */
 
+import { ANY_ADDRESS } from "../../kernel/network/virtual-network.js";
+import { lookUpHost } from "../../lib/dns/resolver.js";
 import { SystemError, tryCall } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { pipe } from "../../kernel/streams/pipe.js";
@@ -7,7 +9,7 @@ import { CommandError, readOptions, refuse } from "../../lib/command-line/option
 import { readAll, toProgramInput, toProgramOutput } from "../../lib/io/streams.js";
 import { fileBody } from "../../lib/net/http-body.js";
 import { serveHttp, type WebHandler, type WebRequest, type WebResponse } from "../../lib/net/http-server.js";
-import { bindHostOf } from "../../lib/net/listener.js";
+import { isForeignAddress } from "../../lib/net/listener.js";
 
 const ERRORS: Readonly<Record<number, readonly [title: string, text: string]>> = {
   400: ["Bad Request", "Unsupported method"],
@@ -199,14 +201,25 @@ async function respond(process: Process, settings: Settings, request: WebRequest
   return errorResponse(404);
 }
 
+const MAX_PORT = 65_535;
+
+/** Reads the value of `-p`. Anything but a port is `HOST[:PORT]`, whose host must resolve to an address of the pod. */
+async function resolveListenAddress(process: Process, text: string): Promise<{ host: string; port: number }> {
+  const [, name = text, port = "80"] = /^(?:(.*):)?(\d+)$/s.exec(text) ?? [];
+  if (Number(port) === 0 || Number(port) > MAX_PORT) refuse(`the port ${port}`);
+  if (text === port) return { host: ANY_ADDRESS, port: Number(port) };
+  if (/^\[.*\]$/.test(name)) return { host: name, port: Number(port) };
+  const [host] = /^[\w.-]+$/.test(name) ? (await lookUpHost(process, name)).addresses : [];
+  if (host === undefined) throw new CommandError(`bad address '${text}'`);
+  if (isForeignAddress(process, host)) throw new CommandError("bind: Cannot assign requested address");
+  return { host, port: Number(port) };
+}
+
 export const httpd: Program = async (process) => {
   const options = readOptions(process.args, "f v p: u: r: h: c:");
   if (options.has("u")) refuse("serving as another user (-u)");
   const { files } = process;
-  // The value of `-p` is `PORT` or `ADDRESS:PORT`.
-  const address = options.value("p") ?? "80";
-  const [, port = ""] = /(?:^|:)(\d+)$/.exec(address) ?? [];
-  if (port === "" || Number(port) > 65_535) throw new CommandError(`invalid port '${address}'`);
+  const { host, port } = await resolveListenAddress(process, options.value("p") ?? "80");
   const home = options.value("h") ?? ".";
   if (files.kind(home) !== "directory")
     throw new CommandError(`can't change directory to '${home}': No such file or directory`);
@@ -223,7 +236,7 @@ export const httpd: Program = async (process) => {
   };
   const listen = (serverProcess: Process): (() => void) => {
     try {
-      return serveHttp(serverProcess, Number(port), handleRequest, { hosts: [bindHostOf(address)] });
+      return serveHttp(serverProcess, port, handleRequest, { hosts: [host] });
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       // The busybox image is built with glibc, whose wording differs from that of Alpine's musl.

@@ -35,39 +35,60 @@ export function interfaceOf({ machine }: Process): InterfaceInfo {
   };
 }
 
+type InterfaceLines = Readonly<Record<string, readonly string[]>>;
+
+const describeForBusybox = ({ address, broadcast, macAddress }: InterfaceInfo): InterfaceLines => ({
+  eth0: [
+    `eth0      Link encap:Ethernet  HWaddr ${macAddress.toUpperCase()}  `,
+    `          inet addr:${address}  Bcast:${broadcast}  Mask:255.255.255.0`,
+    "          UP BROADCAST RUNNING MULTICAST  MTU:1500  Metric:1",
+  ],
+  lo: [
+    "lo        Link encap:Local Loopback  ",
+    "          inet addr:127.0.0.1  Mask:255.0.0.0",
+    "          UP LOOPBACK RUNNING  MTU:65536  Metric:1",
+  ],
+});
+
+const describeForNetTools = ({ address, broadcast, macAddress }: InterfaceInfo): InterfaceLines => ({
+  eth0: [
+    "eth0: flags=4163<UP,BROADCAST,RUNNING,MULTICAST>  mtu 1500",
+    `        inet ${address}  netmask 255.255.255.0  broadcast ${broadcast}`,
+    `        ether ${macAddress}  txqueuelen 0  (Ethernet)`,
+  ],
+  lo: [
+    "lo: flags=73<UP,LOOPBACK,RUNNING>  mtu 65536",
+    "        inet 127.0.0.1  netmask 255.0.0.0",
+    "        loop  txqueuelen 1000  (Local Loopback)",
+  ],
+});
+
+/** Whether a command is that of the package net-tools, which Alpine installs beside BusyBox's. */
+const isFromNetTools = ({ files }: Process): boolean => isGnu(files) || files.kind("/usr/bin/ifconfig") !== undefined;
+
 export const ifconfig = printingProgram((process) => {
-  const { address, broadcast, macAddress } = interfaceOf(process);
-  const linesByInterface: Readonly<Record<string, readonly string[]>> = {
-    eth0: [
-      `eth0      Link encap:Ethernet  HWaddr ${macAddress.toUpperCase()}  `,
-      `          inet addr:${address}  Bcast:${broadcast}  Mask:255.255.255.0`,
-      "          UP BROADCAST RUNNING MULTICAST  MTU:1500  Metric:1",
-      "",
-    ],
-    lo: [
-      "lo        Link encap:Local Loopback  ",
-      "          inet addr:127.0.0.1  Mask:255.0.0.0",
-      "          UP LOOPBACK RUNNING  MTU:65536  Metric:1",
-      "",
-    ],
-  };
+  const linesByInterface = (isFromNetTools(process) ? describeForNetTools : describeForBusybox)(interfaceOf(process));
   const [name, ...settings] = process.args.slice(1).filter((word) => word !== "-a");
+  if (name?.startsWith("-")) refuse(`option ${name}`);
   if (settings.length > 0) throw new CommandError("SIOCSIFADDR: Operation not permitted");
   if (name !== undefined && !Object.hasOwn(linesByInterface, name))
     throw new CommandError(`${name}: error fetching interface information: Device not found`);
   return (name === undefined ? Object.values(linesByInterface) : [linesByInterface[name]])
-    .map((lines) => `${lines.join("\n")}\n`)
+    .map((lines) => `${lines.join("\n")}\n\n`)
     .join("");
 });
 
 export const route = printingProgram((process) => {
-  if (readOptions(process.args, "n,numeric e4").operands.length > 0) refuse("changing routes");
+  const options = readOptions(process.args, "n,numeric 4");
+  if (options.operands.length > 0) refuse("changing routes");
   const { gateway, networkAddress } = interfaceOf(process);
   const row = (to: string, via: string, mask: string, flags: string): string =>
     `${to.padEnd(15)} ${via.padEnd(15)} ${mask.padEnd(15)} ${flags.padEnd(5)} 0      0        0 eth0\n`;
   const head =
     "Kernel IP routing table\nDestination     Gateway         Genmask         Flags Metric Ref    Use Iface\n";
-  return head + row("0.0.0.0", gateway, "0.0.0.0", "UG") + row(networkAddress, "0.0.0.0", "255.255.255.0", "U");
+  const defaultRoute = row(options.has("n") ? "0.0.0.0" : "default", gateway, "0.0.0.0", "UG");
+  const noGateway = options.has("n") || isFromNetTools(process) ? "0.0.0.0" : "*";
+  return head + defaultRoute + row(networkAddress, noGateway, "255.255.255.0", "U");
 });
 
 /** The simulated network needs no ARP, so the table is empty. */

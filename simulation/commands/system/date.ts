@@ -1,9 +1,11 @@
+import { isApplet, refuseInApplet } from "../../lib/command-line/applets.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import { SystemError } from "../../errors.js";
-import type { Process, Program } from "../../kernel/program.js";
+import type { Process } from "../../kernel/program.js";
 import { printingProgram } from "../../lib/command-line/complain.js";
 import { CommandError, type CommandOptions, readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
-import { parseTimeZone, strftime, UTC } from "../../lib/text/dates.js";
-import { type DateParser, parseDate } from "../../lib/text/parse-date.js";
+import { strftime, UTC } from "../../lib/text/dates.js";
+import { parseDate, parseBusyboxDate } from "../../lib/text/parse-date.js";
 
 const ISO_FORMATS: Readonly<Record<string, string>> = {
   date: "%Y-%m-%d",
@@ -32,13 +34,14 @@ function formatFromOptions(options: CommandOptions): string | undefined {
   return options.has("R") ? "%a, %d %b %Y %H:%M:%S %z" : undefined;
 }
 
-function formatRequestedDate(process: Process, parse: DateParser): string {
+function formatRequestedDate(process: Process): string {
+  const parse = isApplet(process) ? parseBusyboxDate : parseDate;
   const options = readOptions(
     process.args,
     "u,utc,universal R,rfc-2822,rfc-email d,date: r,reference: s,set: I,iso-8601:: --rfc-3339:",
   );
-  const { files, env } = process;
-  const zone = options.has("u") ? UTC : parseTimeZone(env.get("TZ"));
+  const { files } = process;
+  const zone = options.has("u") ? UTC : findTimeZone(process);
   if (zone.summer?.includes(",") === false && files.kind("/etc/alpine-release")) refuse("musl's default summer time");
   const text = options.value("d");
   const reference = options.value("r");
@@ -58,9 +61,9 @@ function formatRequestedDate(process: Process, parse: DateParser): string {
   else if (text !== undefined) ms = parse(text, ms, zone);
   if (ms === undefined) throw new UsageError(`invalid date '${text}'`);
   const outputFormat = formatFromOptions(options) ?? format.slice("+".length);
+  // Whether BusyBox has nanoseconds depends on how it was built.
+  if (/%\d*N/.test(outputFormat.replaceAll("%%", ""))) refuseInApplet(process, "%N");
   return `${strftime(outputFormat, ms, zone)}\n`;
 }
 
-export const createDate = (parse: DateParser): Program =>
-  printingProgram((process) => formatRequestedDate(process, parse));
-export const date = createDate(parseDate);
+export const date = printingProgram(formatRequestedDate);

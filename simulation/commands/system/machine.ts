@@ -1,10 +1,11 @@
 /** Commands that describe the simulated machine. */
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import { KERNEL_RELEASE } from "../../files/sysctl.js";
 import { lookUpName, readUsers } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { printingProgram } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
-import { parseTimeZone, strftime } from "../../lib/text/dates.js";
+import { strftime } from "../../lib/text/dates.js";
 import { formatHumanSize } from "../../lib/text/sizes.js";
 import { commandOf } from "./ps.js";
 
@@ -57,7 +58,7 @@ function uptimeLine(process: Process): string {
   const clock =
     hours > 0 ? `${String(hours).padStart(2)}:${String(minutes % 60).padStart(2, "0")}` : `${minutes % 60} min`;
   const day = days > 0 ? `${days} day${days === 1 ? "" : "s"}, ` : "";
-  return ` ${strftime("%H:%M:%S", process.now(), parseTimeZone(process.env.get("TZ")))} up ${day}${clock},  0 users,  load average: 0.00, 0.00, 0.00`;
+  return ` ${strftime("%H:%M:%S", process.now(), findTimeZone(process))} up ${day}${clock},  0 users,  load average: 0.00, 0.00, 0.00`;
 }
 
 export const uptime = printingProgram((process) => {

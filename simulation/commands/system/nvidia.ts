@@ -1,10 +1,11 @@
 /** `nvidia-smi`, which the runtime adds to containers that have GPUs. */
 
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import type { ContainerGPU } from "../../../containers/contract/index.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import { writeAndReturn } from "../../lib/io/write.js";
-import { parseTimeZone, strftime } from "../../lib/text/dates.js";
+import { strftime } from "../../lib/text/dates.js";
 
 const VERSION = "570.124.06";
 const BORDER = `+${"-".repeat(89)}+`;
@@ -91,7 +92,7 @@ function findListOption(options: readonly string[], name: string): readonly stri
 function buildOutput(process: Process, gpus: readonly ContainerGPU[]): NvidiaSmiOutput {
   const options = process.args.slice(1);
   if (options.length === 0) {
-    const timestamp = strftime("%a %b %e %H:%M:%S %Y", process.now(), parseTimeZone(process.env.get("TZ")));
+    const timestamp = strftime("%a %b %e %H:%M:%S %Y", process.now(), findTimeZone(process));
     return { lines: [timestamp, ...formatTable(gpus)] };
   }
   if (options.length === 1 && (options[0] === "-L" || options[0] === "--list-gpus"))

@@ -1,4 +1,5 @@
 /** `watch`: runs a command repeatedly, and shows its latest output. */
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import type { WindowSize } from "../../../containers/contract/index.js";
 import { isGnu } from "../../files/users.js";
 import type { Child } from "../../kernel/child.js";
@@ -10,7 +11,7 @@ import { readOptions } from "../../lib/command-line/options.js";
 import { readChunks, toProgramInput } from "../../lib/io/streams.js";
 import { type FullScreen, findTerminal, runFullScreen, type ScreenFrame } from "../../lib/terminal/full-screen.js";
 import { prefixWithin, textWidth } from "../../lib/terminal/width.js";
-import { parseTimeZone, strftime } from "../../lib/text/dates.js";
+import { strftime } from "../../lib/text/dates.js";
 import { decode } from "../../lib/text/encoding.js";
 import { renderRow } from "../editors/characters.js";
 
@@ -124,7 +125,7 @@ export const watch: Program = async (process) => {
         child = started;
       });
       child = undefined;
-      screen.show(text, strftime(dateFormat, process.now(), parseTimeZone(process.env.get("TZ"))));
+      screen.show(text, strftime(dateFormat, process.now(), findTimeZone(process)));
       await process.sleep(intervalMs);
     }
   };

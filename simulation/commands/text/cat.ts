@@ -1,6 +1,6 @@
 import type { Process, Program } from "../../kernel/program.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
-import { BufferedOutput, lineBatches } from "../../lib/io/bytes.js";
+import { type TextFilter, filterInput, BufferedOutput } from "../../lib/io/bytes.js";
 import { eachInput, printFiles } from "../../lib/io/streams.js";
 
 /** `-v`: shows invisible characters as `^A` and `M-x`. */
@@ -17,23 +17,21 @@ function printFormatted(process: Process, { has, operands }: CommandOptions): Pr
   const showsNonPrinting = [..."vetA"].some(has);
   let lineNumber = 0;
   let wasPreviousEmpty = false;
-  const format = (line: string, end: string): string => {
-    if (has("s") && line === "" && wasPreviousEmpty) return "";
-    wasPreviousEmpty = line === "";
-    // `-n` numbers all lines, and `-b` only those that are not empty.
-    const isNumbered = has("b") ? line !== "" : has("n");
-    const number = isNumbered ? `${String(++lineNumber).padStart(6)}\t` : "";
-    const text = showsNonPrinting ? line.replace(/[^\t -~]/g, showNonPrinting) : line;
-    return number + (showsTabs ? text.replaceAll("\t", "^I") : text) + end;
+  let isSqueezed = false;
+  const filter: TextFilter = {
+    add(part, startsLine) {
+      const text = showsNonPrinting ? part.replace(/[^\t -~]/g, showNonPrinting) : part;
+      const shown = showsTabs ? text.replaceAll("\t", "^I") : text;
+      if (!startsLine) return shown;
+      isSqueezed = has("s") && part === "" && wasPreviousEmpty;
+      wasPreviousEmpty = part === "";
+      // `-n` numbers all lines, and `-b` only those that are not empty.
+      const isNumbered = !isSqueezed && (has("b") ? part !== "" : has("n"));
+      return isNumbered ? `${String(++lineNumber).padStart(6)}\t${shown}` : shown;
+    },
+    endLine: (newline) => (isSqueezed || newline === "" ? "" : lineEnd),
   };
-
-  const output = new BufferedOutput(process.stdout);
-  return eachInput(process, operands, async (input) => {
-    for await (const { lines, endsWithNewline } of lineBatches(process, input)) {
-      for (const line of lines) await output.add(format(line, endsWithNewline ? lineEnd : ""));
-      await output.flush();
-    }
-  });
+  return eachInput(process, operands, (input) => filterInput(input, filter, new BufferedOutput(process.stdout)));
 }
 
 export const cat: Program = async (process) => {

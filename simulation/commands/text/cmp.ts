@@ -1,3 +1,4 @@
+import { fileTypeOf } from "../../lib/text/modes.js";
 import { tryCall } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program, ProgramInput } from "../../kernel/program.js";
@@ -5,7 +6,7 @@ import { printErrorAndReturn, tryOrReport, withErrorExitCode } from "../../lib/c
 import { parseCount } from "../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
 import { countLines } from "../../lib/io/bytes.js";
-import { openInput, takeBytes } from "../../lib/io/streams.js";
+import { openInput, takeBytes, NEWLINE } from "../../lib/io/streams.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { usesUtf8 } from "./scanner.js";
 
@@ -39,6 +40,13 @@ function findDifference([left, right]: Uint8Array[], from: number): number {
   return -1;
 }
 
+/** Where GNU says that the shorter file has ended. */
+function describeEnd(offset: number, line: number | undefined, endsLine: boolean): string {
+  if (offset === 0) return " which is empty";
+  if (line === undefined) return ` after byte ${offset}`;
+  return ` after byte ${offset}, ${endsLine ? `line ${line - 1}` : `in line ${line}`}`;
+}
+
 /** Prints the first difference, or all of them with `-l`. Returns the exit code. */
 async function compareFiles(process: Process, files: CmpFile[], options: CommandOptions): Promise<number> {
   const maxBytes = options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY;
@@ -46,9 +54,14 @@ async function compareFiles(process: Process, files: CmpFile[], options: Command
   const width = isGnu(process.files) ? String(Math.min(maxBytes, files[0].size, files[1].size)).length : 0;
   let offset = 0;
   let line = 1;
+  let endsLine = false;
   let code = 0;
   for await (const chunks of readInStep(files, maxBytes)) {
-    if ("path" in chunks) return options.has("s") ? 1 : printErrorAndReturn(process, `EOF on ${chunks.path}`, 1);
+    if ("path" in chunks) {
+      if (options.has("s")) return 1;
+      const position = isGnu(process.files) ? describeEnd(offset, options.has("l") ? undefined : line, endsLine) : "";
+      return printErrorAndReturn(process, `EOF on ${chunks.path}${position}`, 1);
+    }
     const [left, right] = chunks;
     for (let i = findDifference(chunks, 0); i >= 0; i = findDifference(chunks, i + 1)) {
       if (options.has("s")) return 1;
@@ -61,6 +74,7 @@ async function compareFiles(process: Process, files: CmpFile[], options: Command
     }
     offset += left.length;
     line += countLines(left);
+    endsLine = left.at(-1) === NEWLINE;
   }
   return code;
 }
@@ -71,7 +85,8 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
 
   const files: CmpFile[] = [];
   for (const [i, path] of [leftPath, rightPath].entries()) {
-    const input = await tryOrReport(process, path, () => openInput(process, path));
+    const open = () => openInput(process, path);
+    const input = options.has("s") ? tryCall(open) : await tryOrReport(process, path, open);
     if (!input) return 2;
     // The third and fourth operands give the number of bytes to skip at the start of each file.
     for await (const _ of takeBytes(input, parseCount(skips[i] ?? "0")));
@@ -79,7 +94,7 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
     files.push({
       path,
       input,
-      size: stat?.kind === "file" && !stat.isDevice ? stat.size - parseCount(skips[i] ?? "0") : 2 ** 63,
+      size: stat && fileTypeOf(stat) === "f" ? stat.size - parseCount(skips[i] ?? "0") : 2 ** 63,
     });
   }
   return compareFiles(process, files, options);

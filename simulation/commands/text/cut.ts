@@ -1,6 +1,8 @@
-import type { Program } from "../../kernel/program.js";
-import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
-import { BufferedOutput, eachFile, lineBatches, toBinaryString } from "../../lib/io/bytes.js";
+import { isGnu } from "../../files/users.js";
+import { OutOfMemory } from "../../errors.js";
+import { type Program, type Process } from "../../kernel/program.js";
+import { type CommandOptions, readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
+import { eachFile, toBinaryString, filterText, type TextFilter, eachLine, toBytes, MAX_VALUE_LENGTH } from "../../lib/io/bytes.js";
 
 /** An inclusive range of positions, which count from 1. */
 type CutRange = readonly [first: number, last: number];
@@ -17,51 +19,99 @@ function parseRanges(text: string): readonly CutRange[] {
   });
 }
 
-/** The indexes that the ranges select among `count` items, in input order or in list order. */
-function selectIndexes(ranges: readonly CutRange[], count: number, { has }: CommandOptions): number[] {
-  const indexes = Array.from({ length: count }, (_, i) => i);
-  const isInRanges = (i: number): boolean => ranges.some(([first, last]) => i + 1 >= first && i < last);
-  if (!has("D")) return indexes.filter((i) => isInRanges(i) !== has("complement"));
-  return ranges.flatMap(([first, last]) => indexes.slice(first - 1, last));
+type CutSelection = (position: number) => boolean;
+
+function cutBytes(ranges: readonly CutRange[], isSelected: CutSelection, isComplement: boolean): TextFilter {
+  let offset = 0;
+  return {
+    add(text, startsLine) {
+      const start = startsLine ? 0 : offset;
+      offset = start + text.length;
+      if (ranges.length > 1 || isComplement) return [...text].filter((_, i) => isSelected(start + i + 1)).join("");
+      const [[first, last]] = ranges;
+      return text.slice(Math.max(0, first - 1 - start), Math.max(0, last - start));
+    },
+    endLine: () => "\n",
+  };
+}
+
+function cutFields(isSelected: CutSelection, delimiter: string, joiner: string, skipsPlainLines: boolean): TextFilter {
+  let position = 1;
+  let hasPrintedField = false;
+  // What becomes of the first field depends on whether a delimiter follows it.
+  let firstField = "";
+  const printsFirstField = isSelected(1) && !skipsPlainLines;
+  const startNextField = (): string => {
+    const held = position === 1 && isSelected(1) ? firstField : "";
+    hasPrintedField ||= isSelected(position);
+    position++;
+    return held + (hasPrintedField && isSelected(position) ? joiner : "");
+  };
+  const addToField = (text: string): string => {
+    if (position > 1 || printsFirstField) return isSelected(position) ? text : "";
+    firstField += text;
+    if (firstField.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+    return "";
+  };
+  return {
+    add: (text) =>
+      text
+        .split(delimiter)
+        .map((part, i) => (i > 0 ? startNextField() : "") + addToField(part))
+        .join(""),
+    endLine() {
+      const plainLine = skipsPlainLines ? "" : `${firstField}\n`;
+      const rest = position === 1 ? plainLine : "\n";
+      position = 1;
+      hasPrintedField = false;
+      firstField = "";
+      return rest;
+    },
+  };
+}
+
+/** With a newline as the delimiter, the lines of a file are its fields. */
+function cutLines(process: Process, options: CommandOptions, isSelected: CutSelection): Promise<number> {
+  if (options.has("s") || options.has("O")) refuse("this option with a newline as the delimiter");
+  return eachFile(process, options.operands, async (input) => {
+    let position = 0;
+    let hasPrinted = false;
+    for await (const line of eachLine(process, input)) {
+      position++;
+      if (!isSelected(position)) continue;
+      hasPrinted = true;
+      await process.stdout.write(toBytes(`${line}\n`));
+    }
+    if (hasPrinted || position === 0 || !isGnu(process.files)) return;
+    if (position === 1) refuse("a newline as the delimiter of a single line");
+    await process.stdout.write("\n");
+  });
 }
 
 export const cut: Program = async (process) => {
   const options = readOptions(
     process.args,
-    "b,bytes: c,characters: d,delimiter: f,fields: s,only-delimited O,output-delimiter: --complement Dn",
+    "b,bytes: c,characters: d,delimiter: f,fields: s,only-delimited O,output-delimiter: --complement n",
   );
-  const list = options.value("b") ?? options.value("c") ?? options.value("f");
-  if (list === undefined) throw new UsageError("expected a list of bytes, characters, or fields");
-  const cutsFields = !options.has("b") && !options.has("c");
-  if (!cutsFields && (options.has("d") || options.has("s")))
-    throw new UsageError("suppressing non-delimited lines makes sense only when operating on fields");
+  const [list, otherList] = options.sequence("b", "c", "f");
+  if (!list) throw new UsageError("expected a list of bytes, characters, or fields");
+  if (otherList) refuse("more than one list");
+  const ranges = parseRanges(list.value);
+  const isComplement = options.has("complement");
+  const isSelected: CutSelection = (position) =>
+    ranges.some(([first, last]) => position >= first && position <= last) !== isComplement;
 
-  const ranges = parseRanges(list);
-  const delimiter = toBinaryString(options.value("d") ?? "\t").slice(0, 1) || "\0";
-  const defaultOutputDelimiter = cutsFields ? delimiter : "";
-  const outputDelimiter = options.has("O") ? toBinaryString(options.value("O") as string) : defaultOutputDelimiter;
-  const isSingleByteRange = !cutsFields && ranges.length === 1 && !options.has("complement");
-  const cutLine = (line: string): string | undefined => {
-    if (isSingleByteRange) {
-      const [first, last] = ranges[0];
-      return line.slice(first - 1, last);
-    }
-    if (cutsFields && !line.includes(delimiter)) return options.has("s") ? undefined : line;
-    const parts = cutsFields ? line.split(delimiter) : [...line];
-    return selectIndexes(ranges, parts.length, options)
-      .map((i) => parts[i])
-      .join(outputDelimiter);
-  };
+  if (list.name !== "f") {
+    if (options.has("d") || options.has("s"))
+      throw new UsageError("suppressing non-delimited lines makes sense only when operating on fields");
+    if (options.has("O")) refuse("an output delimiter between bytes");
+    return filterText(process, options.operands, cutBytes(ranges, isSelected, isComplement));
+  }
 
-  const output = new BufferedOutput(process.stdout);
-  return eachFile(process, options.operands, async (input) => {
-    for await (const { lines } of lineBatches(process, input)) {
-      for (const line of lines) {
-        const text = cutLine(line);
-        const wait = text === undefined ? undefined : output.add(`${text}\n`);
-        if (wait) await wait;
-      }
-      await output.flush();
-    }
-  });
+  const given = toBinaryString(options.value("d") ?? "\t");
+  if (given.length > 1 && isGnu(process.files)) throw new UsageError("the delimiter must be a single character");
+  const delimiter = given[0] ?? "\0";
+  if (delimiter === "\n") return cutLines(process, options, isSelected);
+  const joiner = options.has("O") ? toBinaryString(options.value("O") || refuse("an empty delimiter")) : delimiter;
+  return filterText(process, options.operands, cutFields(isSelected, delimiter, joiner, options.has("s")));
 };

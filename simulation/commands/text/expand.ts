@@ -1,53 +1,84 @@
 import { isGnu } from "../../files/users.js";
 import type { Program } from "../../kernel/program.js";
 import { checkedWidth, parseCount } from "../../lib/command-line/numbers.js";
-import { readOptions } from "../../lib/command-line/options.js";
-import { mapLines } from "../../lib/io/bytes.js";
+import { type CommandOptions, readOptions, refuse } from "../../lib/command-line/options.js";
+import { filterText } from "../../lib/io/bytes.js";
 
-type TabConversion = (line: string, tabWidth: number, has: (letter: string) => boolean, isBusybox: boolean) => string;
+const isBlank = (char: string): boolean => char === " " || char === "\t";
 
-/** Creates a command that applies `change` to each line. `has` tells whether an option is given. */
-const tabCommand =
-  (optionSpec: string, change: TabConversion): Program =>
-  (process) => {
-    const options = readOptions(process.args, optionSpec);
-    const tabWidth = checkedWidth(parseCount(options.value("t") ?? "8")) || 8;
-    const isBusybox = !isGnu(process.files);
-    return mapLines(process, options.operands, (line) => change(line, tabWidth, options.has, isBusybox));
-  };
+/** The column in which the next character is printed. */
+export function columnAfter(column: number, char: string, tabWidth: number): number {
+  if (char === "\t") return column + tabWidth - (column % tabWidth);
+  return char === "\b" ? Math.max(0, column - 1) : column + 1;
+}
+
+function readTabWidth(options: CommandOptions): number {
+  const text = options.value("t") ?? "8";
+  if (options.values("t").length > 1 || /[ ,]/.test(text)) refuse("a list of tab stops");
+  return checkedWidth(parseCount(text)) || refuse("a tab size of 0");
+}
 
 /** Replaces tabs with spaces. */
-export const expand = tabCommand("i,initial t,tabs:", (line, tabWidth, has) => {
-  let text = "";
-  const expandUpTo = has("i") ? (/[^ \t]/.exec(line)?.index ?? line.length) : line.length;
-  for (const char of line.slice(0, expandUpTo))
-    text += char === "\t" ? " ".repeat(tabWidth - (text.length % tabWidth)) : char;
-  return text + line.slice(expandUpTo);
-});
+export const expand: Program = (process) => {
+  const options = readOptions(process.args, "i,initial t,tabs:");
+  const tabWidth = readTabWidth(options);
+  const isBusybox = !isGnu(process.files);
+  let column = 0;
+  let isConverting = true;
+  const convert = (char: string): string => {
+    if (char === "\b" && isBusybox) refuse("a backspace");
+    const from = column;
+    column = columnAfter(column, char, tabWidth);
+    if (options.has("i") && !isBlank(char)) isConverting = false;
+    return char === "\t" && isConverting ? " ".repeat(column - from) : char;
+  };
+  return filterText(process, options.operands, {
+    add: (text) => Array.from(text, convert).join(""),
+    endLine(newline) {
+      column = 0;
+      isConverting = true;
+      return newline;
+    },
+  });
+};
 
 /** Replaces spaces with tabs: at the beginning of a line, or at every tab stop. */
-export const unexpand = tabCommand("a,all f,first-only t,tabs:", (line, tabWidth, has, isBusybox) => {
+export const unexpand: Program = (process) => {
+  const options = readOptions(process.args, "a,all f,first-only t,tabs:");
+  const tabWidth = readTabWidth(options);
+  const convertsAll = (options.has("a") || options.has("t")) && !options.has("f");
   // BusyBox takes the first blanks of a line, even after a word.
-  const firstBlanks = isBusybox ? /^[^ \t]*[ \t]*/ : /^[ \t]*/;
-  const end = (has("a") || has("t")) && !has("f") ? line.length : (firstBlanks.exec(line) as string[])[0].length;
-  let text = "";
+  const skipsFirstWord = !isGnu(process.files);
   let column = 0;
   let pendingBlanks = 0;
-  for (const char of line.slice(0, end)) {
-    if (char !== " " && char !== "\t") {
-      text += " ".repeat(pendingBlanks) + char;
-      pendingBlanks = 0;
-      column++;
-      continue;
-    }
-
-    const width = char === "\t" ? tabWidth - (column % tabWidth) : 1;
-    pendingBlanks += width;
-    column += width;
-    if (column % tabWidth !== 0) continue;
-    // At a tab stop, the pending blanks become a tab, unless they are a single space.
-    text += pendingBlanks > 1 || char === "\t" ? "\t" : " ";
+  let hasSeenBlank = false;
+  let isConverting = true;
+  const takeBlanks = (): string => {
+    const blanks = " ".repeat(pendingBlanks);
     pendingBlanks = 0;
-  }
-  return text + " ".repeat(pendingBlanks) + line.slice(end);
-});
+    return blanks;
+  };
+  const convert = (char: string): string => {
+    if (!isConverting) return char;
+    const from = column;
+    column = columnAfter(column, char, tabWidth);
+    if (!isBlank(char)) {
+      isConverting = convertsAll || (skipsFirstWord && !hasSeenBlank);
+      return takeBlanks() + char;
+    }
+    hasSeenBlank = true;
+    pendingBlanks += column - from;
+    if (column % tabWidth !== 0) return "";
+    // At a tab stop, the pending blanks become a tab, unless they are a single space.
+    return takeBlanks().length > 1 ? "\t" : char;
+  };
+  return filterText(process, options.operands, {
+    add: (text) => Array.from(text, convert).join(""),
+    endLine(newline) {
+      column = 0;
+      hasSeenBlank = false;
+      isConverting = true;
+      return takeBlanks() + newline;
+    },
+  });
+};

@@ -1,3 +1,4 @@
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { compareValues } from "../../../api/machinery/compare.js";
 import type { Program } from "../../kernel/program.js";
 import { withErrorExitCode } from "../../lib/command-line/complain.js";
@@ -110,6 +111,9 @@ class ExprEvaluator {
 export const expr: Program = withErrorExitCode(2, async (process) => {
   const words = process.args.slice(process.args[1] === "--" ? 2 : 1).map(toBinaryString);
   if (words.length === 0) throw new CommandError("too few arguments");
+  // BusyBox takes such a word for a string, which is true.
+  if (words.some((word) => /^(?:-0+|00+)$/.test(word)) && words.some((word) => word === "|" || word === "&"))
+    refuseInApplet(process, "a zero with a sign or several digits");
   const value = new ExprEvaluator(words).evaluate();
   await process.stdout.write(`${fromBinaryString(value)}\n`);
   return isFalse(value) ? 1 : 0;

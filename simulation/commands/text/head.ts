@@ -1,6 +1,6 @@
 import type { Process, Program, ProgramInput } from "../../kernel/program.js";
 import { expandNumericOption, parseCount } from "../../lib/command-line/numbers.js";
-import { readOptions } from "../../lib/command-line/options.js";
+import { readOptions, refuse } from "../../lib/command-line/options.js";
 import { eachFile } from "../../lib/io/bytes.js";
 import { NEWLINE } from "../../lib/io/streams.js";
 import { InputCountdown, readEnd } from "./countdown.js";
@@ -28,6 +28,7 @@ async function printAllButLast(process: Process, input: ProgramInput, amount: nu
 
 export const head: Program = async (process) => {
   const options = readOptions(expandNumericOption(process.args), "n,lines: c,bytes: q,quiet,silent v,verbose");
+  if (options.has("c") && options.has("n")) refuse("counting both lines and bytes");
   const inBytes = options.has("c");
   const text = options.value(inBytes ? "c" : "n") ?? "10";
   const isAllButLast = text.startsWith("-");

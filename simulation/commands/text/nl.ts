@@ -1,3 +1,4 @@
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import type { Program } from "../../kernel/program.js";
 import { checkedWidth } from "../../lib/command-line/numbers.js";
 import { readOptions, UsageError } from "../../lib/command-line/options.js";
@@ -15,6 +16,7 @@ export const nl: Program = async (process) => {
   const width = checkedWidth(Number(options.value("w") ?? 6));
   const separator = toBinaryString(options.value("s") ?? "\t");
   let number = Number(options.value("v") ?? 1);
+  if (number < 0 || step < 0) refuseInApplet(process, "a negative number");
   const blankPrefix = " ".repeat(width + separator.length);
   return mapLines(process, options.operands, (line) => {
     const isNumbered = style === "a" || (style === "t" && line !== "");

@@ -1,6 +1,7 @@
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { readOptions } from "../../lib/command-line/options.js";
-import { BufferedOutput, eachLine, requireInput, toBinaryString } from "../../lib/io/bytes.js";
+import { BufferedOutput, eachLine, requireInput, toBinaryString, filterInput, type TextFilter } from "../../lib/io/bytes.js";
 import { decodeSedEscapes } from "../../lib/regex/replace.js";
 
 /** Splits the value of `-d` into single characters. `\0` means no delimiter. */
@@ -25,10 +26,12 @@ type PasteLayout = (
 const pasteSerially: PasteLayout = async (process, paths, delimiters, output) => {
   for (const path of paths) {
     let column = 0;
-    for await (const line of eachLine(process, requireInput(process, path))) {
-      await output.add(delimiterBefore(column, delimiters) + line);
-      column++;
-    }
+    const filter: TextFilter = {
+      add: (text, startsLine) => (startsLine ? delimiterBefore(column++, delimiters) : "") + text,
+      endLine: () => "",
+    };
+    await filterInput(requireInput(process, path), filter, output);
+    if (column === 0) refuseInApplet(process, "an empty file");
     await output.add("\n");
   }
 };
@@ -42,6 +45,7 @@ const pasteSideBySide: PasteLayout = async (process, paths, delimiters, output) 
     const lines: (string | undefined)[] = [];
     for (const input of inputs) lines.push((await input.next()).value);
     if (lines.every((line) => line === undefined)) break;
+    if (lines.includes(undefined)) refuseInApplet(process, "columns of different lengths");
     const cells = lines.map((line, column) => delimiterBefore(column, delimiters) + (line ?? ""));
     await output.add(`${cells.join("")}\n`);
   }
@@ -50,6 +54,7 @@ const pasteSideBySide: PasteLayout = async (process, paths, delimiters, output) 
 export const paste: Program = async (process) => {
   const options = readOptions(process.args, "d,delimiters: s,serial");
   const delimiters = parseDelimiters(options.value("d") ?? "\t");
+  if (options.value("d") === "") refuseInApplet(process, "an empty list of delimiters");
   const paths = options.operands.length > 0 ? options.operands : ["-"];
   const output = new BufferedOutput(process.stdout);
   if (options.has("s")) await pasteSerially(process, paths, delimiters, output);

@@ -1,3 +1,4 @@
+import { isGnu } from "../../files/users.js";
 import type { Program } from "../../kernel/program.js";
 import { readOptions, refuse } from "../../lib/command-line/options.js";
 import { fromBinaryString, mapLines, toBinaryString } from "../../lib/io/bytes.js";
@@ -11,4 +12,8 @@ function reverseLine(line: string): string {
   return text;
 }
 
-export const rev: Program = (process) => mapLines(process, readOptions(process.args, "").operands, reverseLine);
+export const rev: Program = (process) => {
+  const { operands } = readOptions(process.args, "");
+  if (operands.includes("-") && isGnu(process.files)) refuse("a file named -");
+  return mapLines(process, operands, reverseLine);
+};

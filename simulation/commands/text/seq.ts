@@ -1,7 +1,14 @@
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import type { Program } from "../../kernel/program.js";
 import { readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
 import { BufferedOutput } from "../../lib/io/bytes.js";
 import { formatNumber } from "../../lib/text/format.js";
+
+/** Text around exactly one conversion of a floating-point number. */
+const FLOAT_FORMAT = /^(?:[^%]|%%)*%[-+ 0]*\d*(?:\.\d*)?[efgEFG](?:[^%]|%%)*$/;
+
+const applyFormat = (format: string, number: number): string =>
+  format.replace(/%%|%[^a-z]*[a-z]/gi, (part) => (part === "%%" ? "%" : formatNumber(part, number)));
 
 const isNumber = (word: string): boolean => /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i.test(word);
 const countDecimals = (word: string): number => /\.(\d*)/.exec(word)?.[1].length ?? 0;
@@ -41,13 +48,15 @@ export const seq: Program = async (process) => {
       : toFixed(number).padStart(width, "0");
   const output = new BufferedOutput(process.stdout);
   const format = options.value("f");
+  if (format !== undefined && !FLOAT_FORMAT.test(format)) refuse(`the format '${format}'`);
+  if (words.some((word) => /e/i.test(word))) refuseInApplet(process, "an exponent");
   const separator = options.value("s") ?? "\n";
 
   // The epsilon allows for floating-point error.
   const lastIndex = Math.floor((last - from) / step + 1e-9);
   for (let i = 0; i <= lastIndex; i++) {
     const number = i === 0 ? from : from + i * step;
-    const text = format === undefined ? padded(number) : formatNumber(format, number);
+    const text = format === undefined ? padded(number) : applyFormat(format, number);
     await output.add(i > 0 ? separator + text : text);
     if (i % 4096 === 0) await process.turn();
   }

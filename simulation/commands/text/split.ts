@@ -1,6 +1,6 @@
 import type { Program } from "../../kernel/program.js";
 import { parseCount } from "../../lib/command-line/numbers.js";
-import { readOptions, UsageError } from "../../lib/command-line/options.js";
+import { readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
 import { requireInput } from "../../lib/io/bytes.js";
 import { openOutputFile } from "../../lib/io/streams.js";
 import { InputCountdown } from "./countdown.js";
@@ -26,6 +26,7 @@ export const split: Program = async (process) => {
   const suffixLength = Number(options.value("a") ?? 2);
   const inBytes = options.has("b");
   const size = parseCount((inBytes ? options.value("b") : options.value("l")) ?? "1000");
+  if (/\D/.test(options.value("l") ?? "")) refuse("a number of lines with a unit");
   if (size === 0) throw new UsageError("invalid number '0'");
 
   const input = requireInput(process, path);

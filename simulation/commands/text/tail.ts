@@ -5,7 +5,7 @@ import { isGnu } from "../../files/users.js";
 import type { Process, Program, ProgramInput } from "../../kernel/program.js";
 import { printError } from "../../lib/command-line/complain.js";
 import { expandNumericOption, parseCount } from "../../lib/command-line/numbers.js";
-import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, refuse } from "../../lib/command-line/options.js";
 import { NEWLINE, openInput, readingError } from "../../lib/io/streams.js";
 import { InputCountdown, readEnd } from "./countdown.js";
 
@@ -98,6 +98,7 @@ function rewindIfTruncated(file: TailFile): void {
 }
 
 function readRange(options: CommandOptions): TailRange {
+  if (options.has("c") && options.has("n")) refuse("counting both lines and bytes");
   const inBytes = options.has("c");
   const text = options.value(inBytes ? "c" : "n") ?? "10";
   return {

@@ -1,3 +1,4 @@
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { WriteError } from "../../errors.js";
 import type { Program, ProgramOutput } from "../../kernel/program.js";
 import { forEachOperand, reportWriteError } from "../../lib/command-line/complain.js";
@@ -6,6 +7,7 @@ import { openOutputFile } from "../../lib/io/streams.js";
 
 export const tee: Program = async (process) => {
   const options = readOptions(process.args, "a,append i,ignore-interrupts");
+  if (options.operands.includes("-")) refuseInApplet(process, "the operand -");
   if (options.has("i")) process.on("INT", "ignore");
   const { checkpoint } = process;
   const resumed = checkpoint?.takeProgress<number>();

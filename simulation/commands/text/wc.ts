@@ -1,8 +1,10 @@
+import { usesUtf8 } from "./scanner.js";
+import { fileTypeOf } from "../../lib/text/modes.js";
 import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program, ProgramInput } from "../../kernel/program.js";
 import { printError } from "../../lib/command-line/complain.js";
-import { readOptions } from "../../lib/command-line/options.js";
+import { readOptions, refuse } from "../../lib/command-line/options.js";
 import { countLines } from "../../lib/io/bytes.js";
 import { NEWLINE, openInput, readChunks } from "../../lib/io/streams.js";
 
@@ -14,6 +16,7 @@ const TAB = 9;
 const FORM_FEED = 12;
 const CARRIAGE_RETURN = 13;
 const SPACE = 32;
+const DELETE = 127;
 
 const zeroCounts = (): WordCounts => ({ l: 0, w: 0, m: 0, c: 0, L: 0 });
 
@@ -27,16 +30,30 @@ function lineWidthAfter(byte: number, width: number): number {
   return startsCharacter(byte) && byte >= SPACE ? width + 1 : width;
 }
 
-async function measure(input: ProgramInput, needsByteScan: boolean): Promise<WordCounts> {
+interface WordMeasurement extends WordCounts {
+  /** The columns whose counts depend on how the program reads characters outside ASCII. */
+  readonly ambiguousColumns: readonly string[];
+}
+
+async function measure(input: ProgramInput, needsByteScan: boolean): Promise<WordMeasurement> {
   const counts = zeroCounts();
   let isInWord = false;
+  let isInAsciiWord = false;
+  let asciiWords = 0;
+  let hasOtherBytes = false;
   let lineWidth = 0;
   const scan = (bytes: Uint8Array): void => {
     for (const byte of bytes) {
       if (startsCharacter(byte)) counts.m++;
+      if (byte > DELETE) hasOtherBytes = true;
       if (byte > SPACE && !isInWord) counts.w++;
+      if (byte > SPACE && byte <= DELETE && !isInAsciiWord) {
+        asciiWords++;
+        isInAsciiWord = true;
+      }
       // Control characters other than whitespace neither start nor end a word.
       if (byte > SPACE || isSpace(byte)) isInWord = byte > SPACE;
+      isInAsciiWord &&= isInWord;
       lineWidth = lineWidthAfter(byte, lineWidth);
       if (lineWidth > counts.L) counts.L = lineWidth;
     }
@@ -46,7 +63,17 @@ async function measure(input: ProgramInput, needsByteScan: boolean): Promise<Wor
     counts.l += countLines(bytes);
     if (needsByteScan) scan(bytes);
   }
-  return counts;
+  const ambiguousColumns = [...(hasOtherBytes ? "mL" : ""), ...(asciiWords === counts.w ? "" : "w")];
+  return { ...counts, ambiguousColumns };
+}
+
+/** Corrects or refuses the counts that depend on the locale. */
+function applyLocale(process: Process, counts: WordMeasurement, columns: readonly string[]): WordCounts {
+  const isUtf8 = usesUtf8(process);
+  const isKnown = (column: string): boolean => (column === "m" ? isGnu(process.files) : column === "w" && isUtf8);
+  const unknown = columns.find((column) => counts.ambiguousColumns.includes(column) && !isKnown(column));
+  if (unknown) refuse(`-${unknown} for characters outside ASCII`);
+  return isUtf8 ? counts : { ...counts, m: counts.c };
 }
 
 function addToTotal(total: WordCounts, counts: WordCounts): void {
@@ -64,7 +91,7 @@ function widthOf({ files }: Process, paths: readonly string[], columns: number):
   const existingPaths = paths.filter((path) => path === "-" || files.kind(path));
   const isFirstFileMissing = paths.length > 0 && existingPaths[0] !== paths[0];
   if (isFirstFileMissing) return 1;
-  const isSpecial = (path: string) => path === "-" || files.kind(path) !== "file" || files.stat(path).isDevice;
+  const isSpecial = (path: string) => path === "-" || fileTypeOf(files.stat(path)) !== "f";
   if (paths.length === 0 || existingPaths.some(isSpecial)) return 7;
   return String(existingPaths.reduce((sum, path) => sum + files.stat(path).size, 0)).length;
 }
@@ -85,7 +112,7 @@ export const wc: Program = async (process) => {
   for (const path of options.operands.length > 0 ? options.operands : ["-"]) {
     let counts = zeroCounts();
     try {
-      counts = await measure(openInput(process, path), needsByteScan);
+      counts = applyLocale(process, await measure(openInput(process, path), needsByteScan), columns);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       await printError(process, `${path}: ${error.message}`);

@@ -1,8 +1,8 @@
+import { BARE_SYSTEM } from "./packages.js";
 import { nslookup128 } from "../../commands/network/nslookup.js";
 import { executable, folder } from "../../files/layer.js";
 import type { Image, ImageCatalogue } from "../image.js";
 import { BUSYBOX_APPLETS } from "./applets.js";
-import { BUSYBOX_LIMITS } from "./busybox-limits.js";
 import { createBaseLayer, mergeLayers } from "./system.js";
 
 const USERS = [
@@ -41,7 +41,7 @@ const busybox = (): Image => ({
       etc: {},
     }),
     BUSYBOX_APPLETS,
-    BUSYBOX_LIMITS,
+    BARE_SYSTEM,
   ),
   isComplete: true,
 });

@@ -3,28 +3,21 @@
  * installing a package links them into PATH.
  */
 
+import { GNU_TOOLS } from "../../lib/command-line/applets.js";
+import { joinLines } from "../../../api/machinery/lines.js";
+import { posix } from "node:path";
 import { COMMANDS } from "../../commands/index.js";
 import { bindNslookup } from "../../commands/network/dig.js";
 import { openBsdNetcat } from "../../commands/network/netcat.js";
-import { SystemError } from "../../errors.js";
-import { executable, type FolderEntry, folder } from "../../files/layer.js";
+import { SystemError, tryCall } from "../../errors.js";
+import { executable, type FolderEntry, folder, file, nested } from "../../files/layer.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { unsimulatedStub } from "../../kernel/stubs.js";
-import { INCOMPLETE_MARKER, PACKAGE_FOLDER } from "../../kernel/supervision/real-image.js";
+import { INCOMPLETE_MARKER, PACKAGE_FOLDER, BARE_MARKER, TIME_ZONES_MARKER, listSkippedPackages } from "../../kernel/supervision/real-image.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { formatCommandLine, skipCommand } from "./stand-ins.js";
 
 const names = (text: string): readonly string[] => text.split(" ");
-
-/** The packages that replace a command of BusyBox with one that has long options. */
-export const GNU_TOOLS = {
-  coreutils: names(
-    "base64 cat chmod cut date df du head ln readlink rm seq sort stat tail tee timeout touch tr uniq wc",
-  ),
-  findutils: ["xargs"],
-  grep: names("egrep fgrep grep"),
-  sed: ["sed"],
-};
 
 /** The commands of each package, by its Debian or Alpine name. */
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
@@ -65,7 +58,7 @@ export const BUILD_TOOLS = ["curl", "file", "procps", "wget"];
 /** Commands whose packaged implementation differs from busybox's. */
 const PACKAGED_VARIANTS: Readonly<Record<string, Program>> = { nc: openBsdNetcat, nslookup: bindNslookup };
 /** Packages whose installation succeeds without doing anything, because simulated containers need nothing from them. */
-const NOT_NEEDED = /^(?:ca-certificates|tzdata|locales|tar|gzip|apt-transport-https)$/;
+const NOT_NEEDED = /^(?:ca-certificates|locales|apt-transport-https)$/;
 
 /**
  * Builds a layer with every package's commands in the hidden folder, and those of the `preinstalled` packages also in
@@ -82,20 +75,29 @@ export function createPackageLayer(preinstalled: readonly string[] = []): Folder
   });
 }
 
+/** A layer for a distribution's own image, which has no packages but its base system. */
+export const BARE_SYSTEM = nested(PACKAGE_FOLDER.slice(1), folder({ [posix.basename(BARE_MARKER)]: file("") }));
+
 /** Installs a package's commands. Returns false if mockube does not have the package. */
 function install({ files }: Process, name: string): boolean {
   // Remove a version or release, as in `curl=7.88` or `curl/bookworm`.
   const packageName = name.replace(/[=~<>/].*$/s, "");
   if (NOT_NEEDED.test(packageName)) return true;
+  if (packageName === "tzdata") {
+    files.write(TIME_ZONES_MARKER, "");
+    return true;
+  }
   if (!Object.hasOwn(PACKAGES, packageName)) {
     // An unknown package could contain any program. Mark the container, so that a missing command is no longer assumed
     // not to exist.
-    files.write(INCOMPLETE_MARKER, "");
+    files.write(INCOMPLETE_MARKER, joinLines([...new Set([...listSkippedPackages(files), packageName])]));
     return false;
   }
   // Link into /usr/bin, which precedes Alpine's /bin in PATH. Bash goes into /bin, where scripts expect it.
   for (const command of PACKAGES[packageName]) {
     const path = command === "bash" ? "/bin/bash" : `/usr/bin/${command}`;
+    // Alpine's /usr/bin/env is a link to BusyBox's.
+    if (tryCall(() => files.readLink(path)) === `/bin/${command}`) files.remove(path);
     if (!files.kind(path)) files.makeLink(path, `${PACKAGE_FOLDER}/${command}`);
   }
   return true;

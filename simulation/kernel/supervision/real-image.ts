@@ -4,8 +4,16 @@ import type { ProcessFiles } from "../../files/files.js";
 export const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 /** Holds the commands of packages that are not installed yet. */
 export const PACKAGE_FOLDER = "/usr/lib/mockube";
-/** This file exists if the real image may have programs that mockube does not know about. */
+/** This file exists if the real image may have programs that mockube does not know about. It lists the skipped packages. */
 export const INCOMPLETE_MARKER = `${PACKAGE_FOLDER}/incomplete`;
+/** This file exists if the image is a distribution's own, which comes with only the base system. */
+export const BARE_MARKER = `${PACKAGE_FOLDER}/bare`;
+/** This file exists once the package tzdata has been installed. */
+export const TIME_ZONES_MARKER = `${PACKAGE_FOLDER}/tzdata`;
+
+/** The packages whose installation was skipped. */
+export const listSkippedPackages = (files: ProcessFiles): string[] =>
+  files.kind(INCOMPLETE_MARKER) ? (Buffer.from(files.read(INCOMPLETE_MARKER)).toString().match(/.+/g) ?? []) : [];
 
 /**
  * Whether a path names a program that is in PATH, but through a bin folder that the simulated image lacks.

@@ -8,7 +8,7 @@ import { tryOrFail } from "../command-line/complain.js";
 import { type CommandOptions, UsageError } from "../command-line/options.js";
 import { Allocation, STRING_OVERHEAD } from "../process/memory.js";
 import { ChunkBuffer } from "./chunk-buffer.js";
-import { eachInput, NEWLINE, openInput } from "./streams.js";
+import { eachInput, NEWLINE, openInput, readChunks } from "./streams.js";
 
 export const toBytes = (text: string): Buffer => Buffer.from(text, "latin1");
 export const fromBytes = (bytes: Uint8Array): string =>
@@ -85,6 +85,36 @@ export async function mapLines(
       await process.stdout.write(toBytes(lines.map(transform).join("\n") + (endsWithNewline ? "\n" : "")));
   });
 }
+
+/** Changes text as it arrives, so that it needs no end of a line. */
+export interface TextFilter {
+  /** Returns the output for a part of a line, which has no newline. `startsLine` is set for a line's first part. */
+  add(text: string, startsLine: boolean): string;
+  /** Returns the rest of a line's output, with its newline. Only the last line of a file may have had none. */
+  endLine(newline: "\n" | ""): string;
+}
+
+/** Prints an input through a filter. Unlike `mapLines`, it keeps up with a line that never ends. */
+export async function filterInput(input: ProgramInput, filter: TextFilter, output: BufferedOutput): Promise<void> {
+  let isInLine = false;
+  for await (const bytes of readChunks(input)) {
+    const parts = fromBytes(bytes).split("\n");
+    for (const [i, part] of parts.entries()) {
+      const endsLine = i < parts.length - 1;
+      if (part === "" && !endsLine) break;
+      const pendingWrite = output.add(filter.add(part, !isInLine) + (endsLine ? filter.endLine("\n") : ""));
+      if (pendingWrite) await pendingWrite;
+      isInLine = !endsLine;
+    }
+    await output.flush();
+  }
+  if (isInLine) await output.add(filter.endLine(""));
+  await output.flush();
+}
+
+/** Prints each file through a filter, and reports errors as `eachFile` does. */
+export const filterText = (process: Process, paths: readonly string[], filter: TextFilter): Promise<number> =>
+  eachFile(process, paths, (input) => filterInput(input, filter, new BufferedOutput(process.stdout)));
 
 /** Reads all lines of an input. They are charged to the process's memory until it exits or `memory` is freed. */
 export async function readLines(

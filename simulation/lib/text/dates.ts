@@ -1,4 +1,4 @@
-/** Dates in the format of C's strftime. Containers are in UTC, unless TZ has an offset (`CET-1`). */
+/** Dates in the format of C's strftime. `time-zones.ts` finds a process's zone. */
 import { refuse } from "./command-error.js";
 
 const DAYS = ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"];
@@ -19,21 +19,24 @@ export const MONTHS = [
 export const DAY_MS = 86_400_000;
 
 export interface DateZone {
-  readonly name: string;
+  /** The abbreviation. It is absent if mockube does not know it. */
+  readonly name?: string;
   /** Minutes east of Greenwich. */
   readonly offsetMinutes: number;
   /** The rest of TZ, which describes summer time, such as `CEST,M3.5.0,M10.5.0/3`. */
   readonly summer?: string;
+  /** Only for a zone of the tz database: returns the name and offset that apply at a time. */
+  readonly lookUp?: (ms: number) => DateZone;
 }
 
 export const UTC: DateZone = { name: "UTC", offsetMinutes: 0 };
 
-/** Parses TZ. Names such as `Europe/Paris` fall back to UTC, as in real images without tzdata. */
-export function parseTimeZone(text: string | undefined): DateZone {
+/** Parses a TZ that states its own offset. Returns undefined for any other, such as `Europe/Paris`. */
+export function parseZoneRule(text: string): DateZone | undefined {
   // Matches a name and an offset, such as `CET-1` or `<+0530>-5:30`.
   const [, name, sign, hours, minutes = "0", summer] =
-    /^([A-Za-z]{3,}|<[^>]+>)([-+]?)(\d{1,2})(?::(\d{2}))?([A-Za-z<].*)?/.exec(text ?? "") ?? [];
-  if (name === undefined) return UTC;
+    /^([A-Za-z]{3,}|<[^>]+>)([-+]?)(\d{1,2})(?::(\d{2}))?([A-Za-z<].*)?/.exec(text) ?? [];
+  if (name === undefined) return undefined;
   // POSIX offsets are positive west of Greenwich, so the sign is inverted.
   const offsetMinutes = Number(hours) * 60 + Number(minutes);
   return { name: name.replace(/[<>]/g, ""), offsetMinutes: sign === "-" ? offsetMinutes : -offsetMinutes, summer };
@@ -47,7 +50,8 @@ function transitionTime(rule: string, year: number): number {
 }
 
 /** Returns the name and offset that apply at a time. Without rules, glibc uses those of the United States. */
-export function zoneAt({ name, offsetMinutes, summer }: DateZone, ms: number): DateZone {
+export function zoneAt({ name, offsetMinutes, summer, lookUp }: DateZone, ms: number): DateZone {
+  if (lookUp) return lookUp(ms);
   if (summer === undefined) return { name, offsetMinutes };
   const [, summerName, startRule = "3.2.0", endRule = "11.1.0"] =
     /^([A-Za-z]+)(?:,M([\d./]+),M([\d./]+))?$/.exec(summer) ?? refuse("this form of summer time in TZ");
@@ -125,7 +129,7 @@ const DIRECTIVES: Readonly<Record<string, DateFormatter>> = {
   y: (date) => zeroPad(date.getUTCFullYear() % 100),
   Y: (date) => date.getUTCFullYear(),
   z: (_, zone) => formatOffset(zone),
-  Z: (_, { name }) => name,
+  Z: (_, { name }) => name ?? refuse("the abbreviation of this time zone"),
   "%": () => "%",
 };
 const COMPOSITE_DIRECTIVES: Readonly<Record<string, string>> = {
@@ -142,12 +146,14 @@ const COMPOSITE_DIRECTIVES: Readonly<Record<string, string>> = {
 export function strftime(format: string, ms: number, rules = UTC): string {
   const zone = zoneAt(rules, ms);
   const date = new Date(ms + zone.offsetMinutes * 60_000);
+  if (Number.isNaN(date.getTime())) refuse("such a distant time");
   const expanded = format.replace(/%%|%[EO]?([cDFrRTxX])/g, (all, letter: string | undefined) =>
     letter ? COMPOSITE_DIRECTIVES[letter] : all,
   );
   // The flag `-` removes padding, `_` pads with spaces, and `^` uppercases. The modifiers `E` and `O` are ignored.
   return expanded.replace(/%(:+z|[-_0^#]?\d*[EO]?([a-zA-Z%]))/g, (match, spec: string, letter: string) => {
     if (spec === ":z") return formatOffset(zone).replace(/(..)$/, ":$1");
+    if (letter === "N" && ms % 1 !== 0 && !/^[1-3]N$/.test(spec)) refuse("a time finer than milliseconds");
     if (/^[1-9]N$/.test(spec)) return String(DIRECTIVES.N(date, zone)).slice(0, Number(spec[0]));
     if (/[:#q]|[1-9]\d*[a-z]/i.test(spec)) refuse(`the date format ${match}`);
     if (!Object.hasOwn(DIRECTIVES, letter)) return match;

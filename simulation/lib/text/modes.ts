@@ -1,7 +1,19 @@
 /** Formats and parses file modes. */
 import type { Stat } from "../../files/node.js";
 
-const KIND_LETTERS = { file: "-", directory: "d", link: "l" } as const;
+/** A file's type, as the letter that `find -type` takes. */
+export type FileType = "f" | "d" | "l" | "p" | "s" | "c";
+type TypeFields = Pick<Stat, "kind" | "pipe" | "isDevice" | "isSocket">;
+
+const KIND_LETTERS = { file: "f", directory: "d", link: "l" } as const;
+
+/** Pipes, sockets and devices have the kind "file" too, so only this tells whether a file is a regular one. */
+export function fileTypeOf({ kind, pipe, isDevice, isSocket }: TypeFields): FileType {
+  if (pipe) return "p";
+  if (isSocket) return "s";
+  return isDevice ? "c" : KIND_LETTERS[kind];
+}
+
 /**
  * The owner, the group and others. `shift` moves a class's permissions into the low three bits. Each class also shows a
  * special bit (setuid, setgid or sticky), whose letter is uppercase if the execute bit is not set.
@@ -13,23 +25,15 @@ const PERMISSION_CLASSES = [
 ];
 
 /** Formats a mode, such as `drwxr-xr-x`. */
-export function formatMode({
-  kind,
-  mode,
-  pipe,
-  isDevice,
-  isSocket,
-}: Pick<Stat, "kind" | "mode" | "pipe" | "isDevice" | "isSocket">): string {
+export function formatMode(stat: TypeFields & Pick<Stat, "mode">): string {
+  const { mode } = stat;
   const permissions = PERMISSION_CLASSES.map(({ shift, specialBit, specialLetter }) => {
     const bits = mode >> shift;
     let executeLetter = bits & 1 ? "x" : "-";
     if (mode & specialBit) executeLetter = bits & 1 ? specialLetter : specialLetter.toUpperCase();
     return `${bits & 4 ? "r" : "-"}${bits & 2 ? "w" : "-"}${executeLetter}`;
   }).join("");
-  if (pipe) return `p${permissions}`;
-  if (isSocket) return `s${permissions}`;
-  if (isDevice) return `c${permissions}`;
-  return KIND_LETTERS[kind] + permissions;
+  return fileTypeOf(stat).replace("f", "-") + permissions;
 }
 
 const CLASS_MASKS: Readonly<Record<string, number>> = { u: 0o4700, g: 0o2070, o: 0o1007, a: 0o7777 };

@@ -17,7 +17,7 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
 const RELATIVE_TERM = /([-+]?\s*\d*)\s*([a-z]+?)s?\b(\s+ago\b)?/gi;
 /** Matches ISO 8601 with an optional time and zone, optionally followed by a relative date. */
 const ISO_DATE =
-  /^(\d{4})[-./](\d{1,2})[-./](\d{1,2})(?:[T -]+(\d{1,2}):(\d\d?)(?::(\d\d?)(?:[.,]\d+)?)?)?\s*(Z|UTC|GMT|[-+]\d\d:?(?:\d\d)?)?(\s.*)?$/i;
+  /^(\d{4})[-./](\d{1,2})[-./](\d{1,2})(?:[T -]+(\d{1,2}):(\d\d?)(?::(\d\d?(?:[.,]\d+)?))?)?\s*(Z|UTC|GMT|[-+]\d\d:?(?:\d\d)?)?(\s.*)?$/i;
 
 /** Adds an amount of a unit, such as `day`, to a time. Returns undefined for an unknown unit. */
 function addUnits(ms: number, amount: number, unit: string): number | undefined {
@@ -51,7 +51,7 @@ const DAY_WORD_OFFSETS_MS: Readonly<Record<string, number>> = {
   tomorrow: DAY_MS,
 };
 
-export type DateParser = typeof parseCommonDate;
+type DateParser = typeof parseCommonDate;
 
 /** Returns milliseconds since the epoch, or undefined for an invalid date. `zone` is the default time zone. */
 function parseCommonDate(text: string, now: number, zone: DateZone): number | undefined {
@@ -79,12 +79,18 @@ export const parseDate: DateParser = (text, now, zone) => {
   return time === undefined && mayBeValid ? refuse(`the date '${text}'`) : time;
 };
 
+/** Digits beyond milliseconds stay as a fraction, which `%N` refuses to show. */
+function toMilliseconds(seconds: string): number {
+  const ms = Number(`${seconds.replace(",", ".")}e3`);
+  return Number.isInteger(ms) ? ms : Math.floor(ms) + 0.5;
+}
+
 function parseWithOffset(text: string, now: number, zone: DateZone): number | undefined {
   const trimmed = text.trim();
   const zoneOffsetMs = zone.offsetMinutes * 60_000;
 
-  const epochSeconds = /^@(-?\d+)(?:\.\d+)?$/.exec(trimmed)?.[1];
-  if (epochSeconds !== undefined) return Number(epochSeconds) * 1000;
+  const epochSeconds = /^@(-?\d+(?:\.\d+)?)$/.exec(trimmed)?.[1];
+  if (epochSeconds !== undefined) return toMilliseconds(epochSeconds);
 
   const [, dayWord = "", remainder = ""] = /^(now|today|yesterday|tomorrow)\b(.*)$/i.exec(trimmed) ?? [];
   if (dayWord) return applyRelative(now + DAY_WORD_OFFSETS_MS[dayWord.toLowerCase()], remainder);
@@ -113,7 +119,7 @@ export const parseBusyboxDate: DateParser = (text, now, zone) => {
 
 function fromIsoMatch(iso: RegExpExecArray, defaultOffsetMs: number): number | undefined {
   const [, year, month, day, hour = "0", minute = "0", second = "0", explicitZone, relativeDate = ""] = iso;
-  const ms = Date.UTC(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute), Number(second));
+  const ms = Date.UTC(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute)) + toMilliseconds(second);
   const date = new Date(ms);
   // Reject a date such as 31 February, which `Date` rolls over into the next month.
   if (date.getUTCMonth() !== Number(month) - 1 || date.getUTCDate() !== Number(day)) return undefined;

@@ -1,12 +1,12 @@
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import { isYieldDue, type Pausable } from "../../../api/machinery/work.js";
 import type { Process } from "../../kernel/program.js";
 import { runPausable } from "../../kernel/scheduling/turns.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { TextBuilder } from "../../lib/io/builder.js";
-import { parseTimeZone, strftime } from "../../lib/text/dates.js";
+import { strftime } from "../../lib/text/dates.js";
 import { decode, encode } from "../../lib/text/encoding.js";
 import { formatNumber, MAX_WIDTH } from "../../lib/text/format.js";
-import { unsimulatedError } from "../errors.js";
 import { type Dialect, forDialect, type PerDialect } from "../syntax/dialect.js";
 import { expandEscapes, quoteControlCharacters } from "../syntax/escapes.js";
 
@@ -68,9 +68,8 @@ const badNumber = (value: string, hasNumericPrefix: boolean): PerDialect<string>
 /** Formats a Unix time for bash's `%(format)T`. A missing or negative value means the current time. */
 function formatDate(format: string, value: string | undefined, { process, env }: PrintfContext): string {
   const seconds = Number(value ?? "-1") || 0;
-  const zone = env.get("TZ") ?? "";
-  if (!/^$|UTC|GMT|\d/.test(zone)) throw unsimulatedError(`the time zone ${zone}`);
-  const text = strftime(format || "%X", seconds < 0 ? process.dateNow() : seconds * 1000, parseTimeZone(zone));
+  const zone = findTimeZone(process, env.get("TZ"));
+  const text = strftime(format || "%X", seconds < 0 ? process.dateNow() : seconds * 1000, zone);
   // Bash formats into a buffer of this size.
   return text.length < 128 ? text : "";
 }

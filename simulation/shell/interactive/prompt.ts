@@ -1,4 +1,6 @@
-import { parseTimeZone, strftime } from "../../lib/text/dates.js";
+import { CommandError } from "../../lib/text/command-error.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
+import { strftime } from "../../lib/text/dates.js";
 import { abbreviateHome, logicalWorkingDir } from "../builtins/folders.js";
 import { expandToString } from "../expansion/words.js";
 import type { Shell } from "../state/shell.js";
@@ -8,11 +10,21 @@ import { ShellParser } from "../syntax/parser.js";
 
 const displayedFolder = (shell: Shell): string => abbreviateHome(shell, logicalWorkingDir(shell));
 
+/** A time that is not simulated shows as that message, because a prompt cannot fail. */
+function formatTime(shell: Shell, format: string): string {
+  try {
+    return strftime(format, shell.process.now(), findTimeZone(shell.process, shell.get("TZ")));
+  } catch (error) {
+    if (error instanceof CommandError) return `(${error.message})`;
+    throw error;
+  }
+}
+
 /** Replaces the backslash escapes of a prompt, such as `\w` and `\033`. */
 function replaceEscapes(shell: Shell, text: string): string {
   const { machine, files } = shell.process;
   const isRoot = files.user.uid === 0;
-  const date = (format: string) => (): string => strftime(format, shell.process.now(), parseTimeZone(shell.get("TZ")));
+  const date = (format: string) => (): string => formatTime(shell, format);
   const escapes: Readonly<Record<string, () => string>> = {
     "!": () => String((shell.history?.firstNumber ?? 1) + (shell.history?.lines.length ?? 0)),
     $: () => (isRoot ? "#" : "$"),

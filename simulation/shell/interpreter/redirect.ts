@@ -1,3 +1,4 @@
+import { fileTypeOf } from "../../lib/text/modes.js";
 import { SystemError } from "../../errors.js";
 import type { Opening } from "../../files/files.js";
 import { open } from "../../kernel/open.js";
@@ -63,7 +64,8 @@ function openTarget(shell: Shell, path: string, operator: string): Descriptor {
   const { process, options } = shell;
   try {
     const isProtected = options.has("noclobber") && /^&?>$/.test(operator) && !path.startsWith("/dev/");
-    if (isProtected && process.files.kind(path) === "file") throw new SystemError("EEXIST");
+    if (isProtected && process.files.kind(path) && fileTypeOf(process.files.stat(path)) === "f")
+      throw new SystemError("EEXIST");
     return open(process, path, flags);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;

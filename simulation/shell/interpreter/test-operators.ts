@@ -1,5 +1,7 @@
 /** The operators that `test`, `[` and `[[ … ]]` share. */
 
+import { DEV_NULL } from "../../kernel/streams/descriptor.js";
+import { type FileType, fileTypeOf } from "../../lib/text/modes.js";
 import { tryCall } from "../../errors.js";
 import type { Stat } from "../../files/node.js";
 import type { Process } from "../../kernel/program.js";
@@ -9,6 +11,26 @@ const statOf = ({ files }: Process, path: string): Stat | undefined =>
 const exists = ({ files }: Process, path: string): boolean =>
   files.kind(path) !== undefined || /^\/dev\/(?:null|zero|u?random|std(?:in|out|err)|tty|fd\/\d+)$/.test(path);
 const isLink = ({ files }: Process, path: string): boolean => tryCall(() => files.lstat(path))?.kind === "link";
+
+const STANDARD_STREAMS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"];
+
+/** The type of the file at a path, which may name an open descriptor, as `/dev/stdin` does. */
+function typeAt(process: Process, path: string): FileType | undefined {
+  const number = Number(/^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path)?.[1] ?? STANDARD_STREAMS.indexOf(path));
+  if (number < 0) {
+    const stat = statOf(process, path);
+    return stat && fileTypeOf(stat);
+  }
+  const stream = process.descriptors.get(number);
+  if (!stream) return undefined;
+  if (stream.file) return fileTypeOf(stream.file.stat());
+  return stream.terminal || stream === DEV_NULL ? "c" : "p";
+}
+
+const hasType =
+  (type: FileType) =>
+  (process: Process, path: string): boolean =>
+    typeAt(process, path) === type;
 const hasBit =
   (bit: number) =>
   (process: Process, path: string): boolean =>
@@ -20,7 +42,7 @@ export const UNARY_TESTS: Readonly<Record<string, (process: Process, text: strin
   "-z": (_, text) => text === "",
   "-a": exists,
   "-e": exists,
-  "-f": ({ files }, path) => files.kind(path) === "file" && !files.stat(path).isSocket,
+  "-f": hasType("f"),
   "-d": ({ files }, path) => files.kind(path) === "directory",
   "-r": ({ files }, path) => files.may(path, "read"),
   "-w": ({ files }, path) => files.may(path, "write"),
@@ -28,10 +50,10 @@ export const UNARY_TESTS: Readonly<Record<string, (process: Process, text: strin
   "-s": (process, path) => (statOf(process, path)?.size ?? 0) > 0,
   "-h": isLink,
   "-L": isLink,
-  "-c": (_, path) => /^\/dev\/(?:null|zero|u?random|tty|std(?:in|out|err))$/.test(path),
-  "-p": (process, path) => statOf(process, path)?.pipe !== undefined,
+  "-c": hasType("c"),
+  "-p": hasType("p"),
   "-b": () => false,
-  "-S": (process, path) => statOf(process, path)?.isSocket === true,
+  "-S": hasType("s"),
   "-u": hasBit(0o4000),
   "-g": hasBit(0o2000),
   "-k": hasBit(0o1000),

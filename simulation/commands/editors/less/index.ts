@@ -1,9 +1,10 @@
+import { isGnu } from "../../../files/users.js";
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../kernel/program.js";
 import { forEachOperand } from "../../../lib/command-line/complain.js";
 import { CommandError, readOptions } from "../../../lib/command-line/options.js";
 import { lineBatches, MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
-import { openInput, printFiles } from "../../../lib/io/streams.js";
+import { openInput, printFiles, eachInput, readChunks } from "../../../lib/io/streams.js";
 import { STRING_OVERHEAD } from "../../../lib/process/memory.js";
 import { findTerminal, runFullScreen } from "../../../lib/terminal/full-screen.js";
 import { fromRegexText } from "../find.js";
@@ -50,7 +51,16 @@ async function openInputs(process: Process, paths: readonly string[]): Promise<R
 }
 
 /** `more` prints everything at once, because the user's terminal can scroll. */
-export const more: Program = (process) => printFiles(process, readOptions(process.args, OPTIONS).operands);
+export const more: Program = async (process) => {
+  const { operands } = readOptions(process.args, OPTIONS);
+  // util-linux's more names each file, unless there is only one and a terminal.
+  const hasTitles = isGnu(process.files) && (operands.length > 1 || !process.descriptors.get(0)?.terminal);
+  if (!hasTitles || operands.length === 0) return printFiles(process, operands);
+  return eachInput(process, operands, async (input, path) => {
+    await process.stdout.write(`::::::::::::::\n${path}\n::::::::::::::\n`);
+    for await (const bytes of readChunks(input)) await process.stdout.write(bytes);
+  });
+};
 
 export const less: Program = async (process: Process) => {
   // An argument such as `+G` lists keys to press at the start.

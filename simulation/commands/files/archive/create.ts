@@ -1,3 +1,4 @@
+import { refuse } from "../../../lib/command-line/options.js";
 import type { Handle } from "../../../files/files.js";
 import type { Stat } from "../../../files/node.js";
 import { lookUpName, readGroups, readUsers } from "../../../files/users.js";
@@ -69,15 +70,17 @@ export async function* createArchive(
     if (await options.isExcluded(path)) return;
     const found = await tryOrReport(process, path, () => {
       const stat = options.followLinks ? files.stat(path) : files.lstat(path);
+      if (stat.pipe || stat.isDevice) refuse("archiving a named pipe or a device");
       return {
         stat,
-        handle: stat.kind === "file" ? files.open(path, { read: true }) : undefined,
+        handle: stat.kind === "file" && !stat.isSocket ? files.open(path, { read: true }) : undefined,
         names: stat.kind === "directory" ? files.names(path) : [],
       };
     });
     if (!found) return onFailure();
 
     const { stat, handle, names } = found;
+    if (stat.isSocket) return options.warn(`${path}: socket ignored`);
     const name = safeName(path);
     if (name !== path && !hasWarnedOfPrefix) {
       hasWarnedOfPrefix = true;

@@ -1,3 +1,4 @@
+import { ENTRY_OVERHEAD } from "../../../lib/process/memory.js";
 import { SystemError, WriteError } from "../../../errors.js";
 import { mayChangeOwners } from "../../../files/capabilities.js";
 import type { ProcessFiles } from "../../../files/files.js";
@@ -41,17 +42,18 @@ async function createMember(files: ProcessFiles, path: string, member: TarMember
   }
 }
 
-/**
- * Returns a function that extracts one member into the working directory. On failure, that function prints the error
- * and returns false.
- */
-export function createExtractor(
-  process: Process,
-  options: ExtractOptions,
-): (member: TarMember, bytes: Bytes) => Promise<boolean> {
+interface TarExtractor {
+  /** Extracts one member into the working directory. On failure, it prints the error and returns false. */
+  extract(member: TarMember, bytes: Bytes): Promise<boolean>;
+  /** Sets the attributes that had to wait for the contents of their folders. */
+  finish(): void;
+}
+
+export function createExtractor(process: Process, options: ExtractOptions): TarExtractor {
   const { files } = process;
   const users = readUsers(files);
   const groups = readGroups(files);
+  const delayedFolders = new Map<string, TarMember>();
   const restoreAttributes = (path: string, member: TarMember): void => {
     // Symbolic links ("link") and hard links ("join") are left as they were created.
     if (member.kind === "link" || member.kind === "join") return;
@@ -75,11 +77,20 @@ export function createExtractor(
     if (oldKind && !(options.overwrite && oldKind === "file" && member.kind === "file")) files.remove(path);
     if (member.kind === "join") makeHardLink(files, path, linkTarget);
     else await createMember(files, path, member, bytes);
-    restoreAttributes(path, member);
+    if (member.kind === "directory" && isGnu(files)) {
+      process.allocate(path.length + ENTRY_OVERHEAD);
+      delayedFolders.set(path, member);
+    } else restoreAttributes(path, member);
     return true;
   };
 
-  return async (member, bytes) => {
+  const finish = (): void => {
+    for (const [path, member] of [...delayedFolders].reverse()) {
+      if (lstatIfExists(files, path)?.kind === "directory") restoreAttributes(path, member);
+    }
+  };
+
+  const extract: TarExtractor["extract"] = async (member, bytes) => {
     const path = stripComponents(member.name, options.stripComponents);
     if (path === "" || (options.keepOld && lstatIfExists(files, path))) return true;
     // The kind "join" is a hard link.
@@ -95,4 +106,5 @@ export function createExtractor(
       return false;
     }
   };
+  return { extract, finish };
 }

@@ -1,3 +1,4 @@
+import { refuse } from "../../../lib/command-line/options.js";
 import type { ProgramInput } from "../../../kernel/program.js";
 import { takeBytes } from "../../../lib/io/streams.js";
 import {
@@ -51,7 +52,7 @@ interface ArchiveExtension {
   readonly pax?: ReadonlyMap<string, string>;
 }
 
-function applyExtensions(header: MemberHeader, { name, target, pax }: ArchiveExtension): TarMember | undefined {
+function applyExtensions(header: MemberHeader, { name, target, pax }: ArchiveExtension): TarMember {
   const paxNumber = (key: string, factor = 1): number | undefined =>
     pax?.has(key) ? Math.floor(Number(pax.get(key)) * factor) : undefined;
   const full = {
@@ -60,7 +61,8 @@ function applyExtensions(header: MemberHeader, { name, target, pax }: ArchiveExt
     linkTarget: pax?.get("linkpath") ?? target ?? header.linkTarget,
   };
   const kind = kindOf(full);
-  if (!kind) return undefined;
+  if (!kind || pax?.has("GNU.sparse.major") || pax?.has("GNU.sparse.size"))
+    refuse("a device, a named pipe or a sparse file in an archive");
   return {
     ...full,
     kind,
@@ -144,7 +146,7 @@ async function readMembers(input: ProgramInput, consume: MemberConsumer): Promis
 
     const member = applyExtensions(header, extensions);
     extensions = {};
-    const size = member?.size ?? header.size;
+    const { size } = member;
     let unreadBytes = size;
     const bytes = (async function* () {
       for await (const piece of takeBytes(input, size, throwTruncated)) {
@@ -152,7 +154,7 @@ async function readMembers(input: ProgramInput, consume: MemberConsumer): Promis
         yield piece;
       }
     })();
-    if (member) await consume(member, bytes);
+    await consume(member, bytes);
     await skip(input, unreadBytes + paddingBytes(size).length);
   }
 }

@@ -1,5 +1,6 @@
 /** Compiles the `find` expression into a function that runs for each file. */
 
+import { refuseInApplet } from "../../../lib/command-line/applets.js";
 import { countWork, STEPS_PER_ITEM } from "../../../../api/machinery/work.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
@@ -29,6 +30,10 @@ export interface FindWalk {
 }
 
 export type FindPredicate = (file: FindEntry) => boolean | Promise<boolean>;
+
+/** The words that are simulated, and that BusyBox's find lacks. */
+const GNU_ONLY =
+  /^-(?:d|false|gid|iregex|iwholename|mount|newermt|nogroup|noleaf|nouser|readable|regextype|true|uid|writable)$/;
 
 /** The maximum number of paths in one command line of `-exec … +`. */
 const MAX_PATHS = 5000;
@@ -108,6 +113,7 @@ class FindParser {
       return inner;
     }
     const word = this.words.shift() ?? "";
+    if (GNU_ONLY.test(word)) refuseInApplet(this.process, word);
     const nextArgument = (): string => {
       const text = this.words.shift();
       if (text === undefined) throw new UsageError(`${word} requires an argument`);

@@ -1,19 +1,19 @@
 /** The formats of GNU's `-printf` and `-ls`. */
 
+import { refuse } from "../../../lib/command-line/options.js";
+import { findTimeZone } from "../../../lib/text/time-zones.js";
 import { C_ESCAPES } from "../../../../api/machinery/escapes.js";
 import type { Stat } from "../../../files/node.js";
 import { lookUpName, readGroups, readUsers } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
 import { checkedWidth } from "../../../lib/command-line/numbers.js";
-import { parseTimeZone, strftime } from "../../../lib/text/dates.js";
-import { formatMode } from "../../../lib/text/modes.js";
+import { strftime } from "../../../lib/text/dates.js";
+import { formatMode, fileTypeOf } from "../../../lib/text/modes.js";
 import { roundUpToBlocks } from "../../../lib/text/sizes.js";
 import { baseName, parentOf } from "../copying.js";
 import type { FindEntry } from "./tests.js";
 
 const HALF_A_YEAR_MS = (3600 * 24 * 365 * 1000) / 2;
-const TYPE_LETTERS: Readonly<Record<Stat["kind"], string>> = { file: "f", directory: "d", link: "l" };
-const ESCAPES: Readonly<Record<string, string>> = { ...C_ESCAPES, "0": "\0" };
 
 const kibibytesUsed = ({ kind, size }: Stat): number => (kind === "link" ? 0 : roundUpToBlocks(size) / 1024);
 /** Formats a time as seconds with ten decimal places. */
@@ -24,11 +24,11 @@ const formatSeconds = (ms: number): string =>
  * Matches a backslash escape, or `%`, an optional `-` and width, and a directive. The directive is a time with a format
  * letter (`%TY`), a time in the default format (`%t`), or any other letter.
  */
-const ESCAPE_OR_DIRECTIVE = /\\([0-7]{3}|.)|%(-?)(\d*)(?:[ACT](.)|([act])|(.))/gs;
+const ESCAPE_OR_DIRECTIVE = /\\([0-7]{1,3}|.)|%(-?)(\d*)(?:[ACT](.)|([act])|(.))/gs;
 
-/** Decodes what follows a backslash: three octal digits or one character. Returns undefined for an unknown escape. */
+/** Decodes what follows a backslash: octal digits or one character. Returns undefined for an unknown escape. */
 const decodeEscape = (escaped: string): string | undefined =>
-  escaped.length === 3 ? String.fromCharCode(Number.parseInt(escaped, 8)) : ESCAPES[escaped];
+  /^[0-7]/.test(escaped) ? String.fromCharCode(Number.parseInt(escaped, 8)) : C_ESCAPES[escaped];
 
 /** Returns the directives other than times, by their letter. */
 function createDirectives({ files }: Process): Readonly<Record<string, (file: FindEntry) => string | number>> {
@@ -54,16 +54,15 @@ function createDirectives({ files }: Process): Readonly<Record<string, (file: Fi
     s: ({ stat }) => stat.size,
     u: ({ stat }) => lookUpName(users, stat.uid) ?? stat.uid,
     U: ({ stat }) => stat.uid,
-    y: ({ stat }) => TYPE_LETTERS[stat.kind],
+    y: ({ stat }) => fileTypeOf(stat),
     // The type of a symlink's target, or N if the link is broken.
-    Y: ({ path, stat }) =>
-      stat.kind === "link" ? TYPE_LETTERS[files.kind(path) ?? "link"].replace("l", "N") : TYPE_LETTERS[stat.kind],
+    Y: ({ path }) => (files.kind(path) ? fileTypeOf(files.stat(path)) : "N"),
   };
 }
 
 /** Compiles a `-printf` format into a function that formats one file. Source: GNU findutils, find/print.c. */
 export function compilePrintf(process: Process, format: string): (file: FindEntry) => string {
-  const zone = parseTimeZone(process.env.get("TZ"));
+  const zone = findTimeZone(process);
   const directives = createDirectives(process);
   const formatTime = (ms: number, letter: string | undefined): string => {
     if (letter === undefined) return strftime("%a %b %e %H:%M:%S.0000000000 %Y", ms, zone);
@@ -75,9 +74,9 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
   return (file) =>
     format.replace(ESCAPE_OR_DIRECTIVE, (match: string, ...captures: (string | undefined)[]) => {
       const [escaped, leftAlign, width, timeLetter, _defaultTimeDirective, name] = captures;
-      if (escaped !== undefined) return decodeEscape(escaped) ?? match;
+      if (escaped !== undefined) return decodeEscape(escaped) ?? refuse(`the escape ${match}`);
       const text = name === undefined ? formatTime(file.stat.modified, timeLetter) : directives[name]?.(file);
-      if (text === undefined) return match;
+      if (text === undefined) refuse(`the directive ${match}`);
       const minWidth = checkedWidth(Number(width));
       return leftAlign ? String(text).padEnd(minWidth) : String(text).padStart(minWidth);
     });
@@ -86,7 +85,7 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
 /** Compiles `-ls`, using the column widths of findutils' lib/listfile.c. */
 export function compileLs(process: Process): (file: FindEntry) => string {
   const formatColumns = compilePrintf(process, "%9i %6k %M %3n %-8u %-8g %8s ");
-  const zone = parseTimeZone(process.env.get("TZ"));
+  const zone = findTimeZone(process);
   return (file) => {
     const { stat, path } = file;
     const isRecent = Math.abs(process.now() - stat.modified) < HALF_A_YEAR_MS;

@@ -1,11 +1,12 @@
 /** The tests of `find`, which have no side effects. */
+import { refuseInApplet } from "../../../lib/command-line/applets.js";
+import { findTimeZone } from "../../../lib/text/time-zones.js";
 import type { Stat } from "../../../files/node.js";
 import { isGnu, lookUpId, lookUpName, readGroups, readUsers } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
-import { UsageError } from "../../../lib/command-line/options.js";
+import { UsageError, refuse } from "../../../lib/command-line/options.js";
 import { compileWildcard } from "../../../lib/glob/wildcard.js";
-import { parseTimeZone } from "../../../lib/text/dates.js";
-import { applyModeSpec } from "../../../lib/text/modes.js";
+import { applyModeSpec, fileTypeOf } from "../../../lib/text/modes.js";
 import { parseDate } from "../../../lib/text/parse-date.js";
 import { baseName } from "../copying.js";
 
@@ -41,13 +42,13 @@ const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   M: 1024 ** 2,
   G: 1024 ** 3,
 };
-const KINDS: Readonly<Record<string, Stat["kind"]>> = { f: "file", d: "directory", l: "link" };
 
 /** Compiles `-size`. GNU rounds sizes up to whole units, so `-1k` matches only empty files. Busybox compares bytes. */
-function sizeTest(text: string, { files }: Process): FindTest {
+function sizeTest(text: string, process: Process): FindTest {
   const [, sign, digits, unit = ""] = /^([-+]?)(\d+)([bcwkMG]?)$/.exec(text) ?? [];
   if (digits === undefined) throw new UsageError(`invalid number '${text}'`);
-  if (!isGnu(files)) {
+  if (/[MG]/.test(unit)) refuseInApplet(process, `the size ${text}`);
+  if (!isGnu(process.files)) {
     const matches = parseComparison(`${sign}${Number(digits) * BYTES_PER_UNIT[unit]}`, "-size");
     return ({ stat }) => matches(stat.size);
   }
@@ -70,6 +71,7 @@ type TestCompiler = (text: string, process: Process) => FindTest;
 const patternTest =
   (textOf: (path: string) => string, { ignoreCase = false } = {}): TestCompiler =>
   (text) => {
+    if (ignoreCase && /(?![A-Za-z])[\p{Lu}\p{Ll}]/u.test(text)) refuse("ignoring the case of letters outside ASCII");
     const matches = compileWildcard(text, { ignoreCase });
     return ({ path }) => matches(textOf(path));
   };
@@ -94,12 +96,12 @@ const TESTS_WITH_ARGUMENT: Readonly<Record<string, TestCompiler>> = {
   iname: patternTest(baseName, { ignoreCase: true }),
   path: patternTest(wholePath),
   ipath: patternTest(wholePath, { ignoreCase: true }),
-  type: (text) => {
+  type: (text, process) => {
+    if (text.includes(",")) refuseInApplet(process, "a list of types");
     const letters = text.split(",");
     const invalid = letters.find((letter) => !/^[bcdflps]$/.test(letter));
     if (invalid !== undefined) throw new UsageError(`invalid argument '${invalid}' to '-type'`);
-    const kinds = letters.map((letter) => KINDS[letter]);
-    return ({ stat }) => (stat.isSocket ? letters.includes("s") : kinds.includes(stat.kind));
+    return ({ stat }) => letters.includes(fileTypeOf(stat));
   },
   size: sizeTest,
   perm: permissionsTest,
@@ -112,7 +114,7 @@ const TESTS_WITH_ARGUMENT: Readonly<Record<string, TestCompiler>> = {
     return ({ stat }) => stat.modified > modified;
   },
   newermt: (text, process) => {
-    const time = parseDate(text, process.now(), parseTimeZone(process.env.get("TZ")));
+    const time = parseDate(text, process.now(), findTimeZone(process));
     if (time === undefined) throw new UsageError(`I cannot figure out how to interpret '${text}' as a date or time`);
     return ({ stat }) => stat.modified > time;
   },
@@ -140,7 +142,7 @@ const TESTS_WITHOUT_ARGUMENT: Readonly<Record<string, (process: Process) => Find
   empty:
     ({ files }) =>
     ({ stat, path }) =>
-      stat.kind === "directory" ? files.names(path).length === 0 : stat.kind === "file" && stat.size === 0,
+      stat.kind === "directory" ? files.names(path).length === 0 : fileTypeOf(stat) === "f" && stat.size === 0,
   true: () => () => true,
   false: () => () => false,
   executable: accessTest("execute"),

@@ -1,7 +1,7 @@
 import { runUnobserved } from "../../../files/observer.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
-import { INCOMPLETE_MARKER } from "../../../kernel/supervision/real-image.js";
+import { listSkippedPackages } from "../../../kernel/supervision/real-image.js";
 import { refuse } from "../../../lib/command-line/options.js";
 import { readText } from "../../../lib/io/streams.js";
 import { Regex, type RegexSyntax } from "../../../lib/regex/index.js";
@@ -52,11 +52,14 @@ const UNKNOWN: AwkDialect = {
   toRegex: regexCompiler({}),
 };
 
+/** The packages that are another awk, and those for servers that depend on gawk in Debian 12. */
+const AWK_PACKAGE = /awk|^(?:auditd|byobu|(?:default-mysql|mariadb)-server.*|pcp|resource-agents|tuned)$/;
+
 export function findAwkDialect(process: Process): AwkDialect {
   const { files } = process;
   return runUnobserved(files, () => {
-    // A skipped package may have been gawk.
-    if (hasGuessedSystem(process) || files.kind("/usr/bin/gawk") || files.kind(INCOMPLETE_MARKER)) return UNKNOWN;
+    const hasOtherAwk = files.kind("/usr/bin/gawk") || listSkippedPackages(files).some((name) => AWK_PACKAGE.test(name));
+    if (hasGuessedSystem(process) || hasOtherAwk) return UNKNOWN;
     if (!isGnu(files)) return BUSYBOX;
     return /^(?:1[0-2]\.|buster|bullseye|bookworm)/.test(readText(process, "/etc/debian_version")) ? OLD_MAWK : MAWK;
   });

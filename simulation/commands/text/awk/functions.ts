@@ -1,6 +1,7 @@
 /** awk's built-in functions that take only scalar arguments. */
+import { findTimeZone } from "../../../lib/text/time-zones.js";
 import { refuse } from "../../../lib/command-line/options.js";
-import { parseTimeZone, strftime, UTC, zoneAt } from "../../../lib/text/dates.js";
+import { strftime, UTC, zoneAt } from "../../../lib/text/dates.js";
 import type { AwkMachine } from "./machine.js";
 import { formatValues } from "./printf.js";
 import { type AwkValue, toNumber } from "./values.js";
@@ -70,7 +71,9 @@ export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
   compl: mathBuiltin((value) => toUnsigned64(~toBigInt(value))),
   rand: defineBuiltin(0, 0, random),
   srand: defineBuiltin(0, 1, (machine, [seed]) => {
-    const before = machine.seed;
+    // mawk starts with the time as its seed, and BusyBox with 1.
+    const firstSeed = machine.dialect.isMawk ? Math.floor(machine.process.now() / 1000) : 1;
+    const before = machine.seed ?? firstSeed;
     machine.seed = seed === undefined ? Math.floor(machine.process.now() / 1000) : toNumber(seed);
     machine.randomState = machine.seed | 0;
     return before;
@@ -97,14 +100,14 @@ export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
     strftime(
       timeFormat(machine, values),
       values.length > 1 ? toNumber(values[1]) * 1000 : machine.process.now(),
-      toNumber(values[2]) ? UTC : parseTimeZone(machine.process.env.get("TZ")),
+      toNumber(values[2]) ? UTC : findTimeZone(machine.process),
     ),
   ),
   mktime: defineBuiltin(1, 1, (machine, [text]) => {
     const [year, month, day, hour = 0, minute = 0, second = 0] = machine.toText(text).trim().split(/\s+/).map(Number);
     const time = Date.UTC(year, month - 1, day, hour, minute, second);
-    const zone = parseTimeZone(machine.process.env.get("TZ"));
-    const { offsetMinutes } = zoneAt(zone, time - zone.offsetMinutes * 60_000);
+    const zone = findTimeZone(machine.process);
+    const { offsetMinutes } = zoneAt(zone, time - zoneAt(zone, time).offsetMinutes * 60_000);
     return Number.isNaN(time) ? -1 : time / 1000 - offsetMinutes * 60;
   }),
 };

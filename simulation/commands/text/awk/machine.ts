@@ -65,7 +65,7 @@ export class AwkMachine {
   unfinishedLines = 0;
   mainInput: MainInput | undefined;
   /** The seed that `srand()` last set. */
-  seed = 0;
+  seed: number | undefined;
   /** The state of the generator behind `rand()`. */
   randomState = 0;
   private readonly convfmt: AwkVariable;

@@ -24,7 +24,7 @@ function formatValue({ flags, width, precision, type }: AwkConversion, value: Aw
   if (type === "c") {
     const isCode = value !== undefined && isNumeric(value);
     if (isBusybox && isCode && toNumber(value) > MAX_INT32) refuse(`this awk's overflow of %c above ${MAX_INT32}`);
-    const char = isCode ? String.fromCharCode(toNumber(value) & 255) : machine.toText(value).slice(0, 1);
+    const char = isCode ? String.fromCharCode(toNumber(value) & 255) : (machine.toText(value)[0] ?? "\0");
     return padNumber(char, width, flags.replaceAll("0", ""));
   }
   if ((isBusybox || isOldMawk) && /[diouxX]/.test(type) && Math.abs(toNumber(value)) >= MAX_INT32 + 1)

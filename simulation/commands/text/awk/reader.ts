@@ -40,6 +40,8 @@ export class RecordReader {
   private changeSeparator(separator: string): void {
     if (this.separator === "") refuse("changing an empty RS in the middle of an input");
     if (separator.length > 1 && hasAnchor(separator)) refuse("^ in RS");
+    if (separator.length > 1 && this.dialect.isBusybox && this.dialect.toRegex(separator).test(""))
+      refuse("an RS that matches the empty string");
     this.separator = separator;
   }
 

@@ -13,7 +13,8 @@ const MAX_FIELDS = 1_000_000;
 export const hasAnchor = (separator: string): boolean => /(?:^|[(|])\^/.test(separator);
 
 /** Splits a string by FS, or by the third argument of `split`. */
-export function splitFields(text: string, separator: string | Regex, { toRegex, isBusybox }: AwkDialect): string[] {
+export function splitFields(text: string, separator: string | Regex, dialect: AwkDialect): string[] {
+  const { toRegex, isBusybox, isMawk } = dialect;
   // The default separator, a space, stands for any run of blanks and newlines.
   if (separator === " ") return text.match(/[^ \t\n]+/g) ?? [];
   if (text === "") return [];
@@ -22,6 +23,8 @@ export function splitFields(text: string, separator: string | Regex, { toRegex, 
 
   if (isBusybox && typeof separator === "string" && hasAnchor(separator)) refuse("^ in a field separator");
   const regex = typeof separator === "string" ? toRegex(separator) : separator;
+  if (isMawk && regex.test("") && !regex.find(text)?.end && typeof separator !== "string")
+    refuse("splitting at an empty match");
   const parts: string[] = [];
   let from = 0;
   withRegexLimit(() => {
@@ -34,12 +37,6 @@ export function splitFields(text: string, separator: string | Regex, { toRegex, 
   });
   parts.push(text.slice(from));
   return parts;
-}
-
-function separatorOrNewline(separator: string): string {
-  // A single character is matched literally. A longer separator is already a regular expression.
-  const pattern = separator.length === 1 ? `[${separator.replace(/[\\^]/, "\\$&")}]` : separator;
-  return `${pattern}|\n`;
 }
 
 /**
@@ -114,12 +111,18 @@ export class RecordFields {
     this.outputSeparator = this.variables.OFS.value;
   }
 
+  /** If RS is empty, records are paragraphs. Except in mawk, a newline then separates fields, in addition to FS. */
+  private findSeparator(separator: string): string {
+    const isParagraph = this.variables.RS.value === "" && separator !== " " && separator !== "\n";
+    if (!isParagraph || this.dialect.isMawk) return separator;
+    if (separator.length !== 1) refuse("this FS while RS is empty");
+    return `[${separator.replace(/[\\^]/, "\\$&")}]|\n`;
+  }
+
   private getFields(): AwkValue[] {
     if (!this.fields) {
       const separator = this.toText(this.fieldSeparator as AwkValue);
-      // If RS is empty, records are paragraphs. A newline then separates fields, in addition to FS.
-      const isParagraph = this.variables.RS.value === "" && separator !== " ";
-      const parts = splitFields(this.text, isParagraph ? separatorOrNewline(separator) : separator, this.dialect);
+      const parts = splitFields(this.text, this.findSeparator(separator), this.dialect);
       countWork(parts.length * STEPS_PER_ITEM);
       this.fields = parts.map((part) => new InputText(part));
     }

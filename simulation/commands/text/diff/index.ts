@@ -1,3 +1,4 @@
+import { findTimeZone } from "../../../lib/text/time-zones.js";
 import { SystemError } from "../../../errors.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process, Program } from "../../../kernel/program.js";
@@ -7,7 +8,7 @@ import { type CommandOptions, readOptions, refuse, UsageError } from "../../../l
 import { BufferedOutput, type Lines, readLines, toBinaryString } from "../../../lib/io/bytes.js";
 import { openInput } from "../../../lib/io/streams.js";
 import { Allocation } from "../../../lib/process/memory.js";
-import { parseTimeZone, strftime } from "../../../lib/text/dates.js";
+import { strftime } from "../../../lib/text/dates.js";
 import { baseName, join } from "../../files/copying.js";
 import { type FolderVisit, visitFolder } from "../../files/loops.js";
 import { formatNormalDiff } from "./normal.js";
@@ -171,9 +172,9 @@ class Diff {
 
   private formatFileHeader(path: string): string {
     if (!this.isGnu) return path;
-    const { files, env } = this.process;
+    const { files } = this.process;
     const time = files.kind(path) ? files.stat(path).modified : this.process.now();
-    return `${path}\t${strftime("%Y-%m-%d %H:%M:%S.%N %z", time, parseTimeZone(env.get("TZ")))}`;
+    return `${path}\t${strftime("%Y-%m-%d %H:%M:%S.%N %z", time, findTimeZone(this.process))}`;
   }
 
   /** Normalizes lines for comparison, according to `-w`, `-b` and `-i`. */

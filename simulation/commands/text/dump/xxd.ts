@@ -1,31 +1,46 @@
-import type { Process, Program } from "../../../kernel/program.js";
+import { readChunks } from "../../../lib/io/streams.js";
+import { refuseInApplet } from "../../../lib/command-line/applets.js";
+import { type Process, type Program, type ProgramInput } from "../../../kernel/program.js";
 import { parseCount } from "../../../lib/command-line/numbers.js";
 import { readOptions, refuse } from "../../../lib/command-line/options.js";
-import { eachFile, eachLine } from "../../../lib/io/bytes.js";
+import { eachFile, eachLine, fromBytes } from "../../../lib/io/bytes.js";
 import { dump } from "./lines.js";
 import { toPrintable } from "./units.js";
 
-/** `-r`: converts a hex dump back to bytes. */
-function reverseDump(process: Process, paths: readonly string[], isPlain: boolean): Promise<number> {
-  return eachFile(process, paths.slice(0, 1), async (input) => {
-    let digits = "";
-    for await (const line of eachLine(process, input)) {
-      // Keep only the hex digits: drop the offset before the colon, and the text column that follows two spaces.
-      const text = isPlain ? line : line.replace(/^[^:]*:\s*/, "").replace(/ {2}.*$/s, "");
-      if (/[^\s\da-f]/i.test(text)) refuse("a dump with other characters than hex digits");
-      // A byte may have begun in the previous line.
-      digits = (digits.length % 2 ? digits.slice(-1) : "") + text.replace(/\s/g, "");
-      await process.stdout.write(Buffer.from(digits, "hex"));
-    }
-  });
+/** A line as xxd prints it: the offset, up to 16 bytes, and their text after two spaces. */
+const DUMP_LINE = /^([\da-f]+):((?: ?[\da-f]{2}){1,16})(?: {2}.*)?$/is;
+
+async function reversePlainDump(process: Process, input: ProgramInput): Promise<void> {
+  let digits = "";
+  for await (const bytes of readChunks(input)) {
+    const text = fromBytes(bytes);
+    if (/[^\s\da-f]/i.test(text)) refuse("a dump with other characters than hex digits");
+    // A byte may have begun in the previous chunk.
+    digits = (digits.length % 2 ? digits.slice(-1) : "") + text.replace(/\s/g, "");
+    await process.stdout.write(Buffer.from(digits, "hex"));
+  }
+}
+
+async function reverseDump(process: Process, input: ProgramInput): Promise<void> {
+  let length = 0;
+  for await (const line of eachLine(process, input)) {
+    const [, offset, digits] = DUMP_LINE.exec(line) ?? refuse("a line that xxd would not print");
+    if (Number.parseInt(offset, 16) !== length) refuse("a dump with gaps");
+    const bytes = Buffer.from(digits.replaceAll(" ", ""), "hex");
+    length += bytes.length;
+    await process.stdout.write(bytes);
+  }
 }
 
 export const xxd: Program = async (process) => {
   const options = readOptions(process.args, "prug:c:n:l:s:o:");
   const isPlain = options.has("p");
-  if (options.has("r")) return reverseDump(process, options.operands, isPlain);
+  if (options.operands.includes("-")) refuseInApplet(process, "the operand -");
+  if (options.operands.length > 1) refuse("an output file");
+  if (options.has("r"))
+    return eachFile(process, options.operands, (input) => (isPlain ? reversePlainDump : reverseDump)(process, input));
 
-  const bytesPerLine = parseCount(options.value("c") ?? (isPlain ? "30" : "16")) || 16;
+  const bytesPerLine = parseCount(options.value("c") ?? (isPlain ? "30" : "16")) || refuse("-c 0");
   const groupBytes = parseCount(options.value("g") ?? "2") || bytesPerLine;
   const max = options.value("l") ?? options.value("n");
   const toHex = (bytes: Uint8Array): string => {
@@ -42,7 +57,7 @@ export const xxd: Program = async (process) => {
     return `${(offset + addedOffset).toString(16).padStart(8, "0")}:${groups.padEnd(hexColumnWidth)}  ${toPrintable(bytes)}`;
   };
 
-  return dump(process, options.operands.slice(0, 1), {
+  return dump(process, options.operands, {
     bytesPerLine,
     skipBytes: Number(options.value("s") ?? 0),
     maxBytes: max === undefined ? Number.POSITIVE_INFINITY : Number(max),

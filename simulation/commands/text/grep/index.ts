@@ -1,3 +1,4 @@
+import { fileTypeOf } from "../../../lib/text/modes.js";
 import { isUtf8 } from "node:buffer";
 import { isYieldDue } from "../../../../api/machinery/work.js";
 import { isOutputError, SystemError } from "../../../errors.js";
@@ -217,8 +218,11 @@ class Grep {
     const isFolder = (kind === "link" ? files.kind(path) : kind) === "directory";
     // Without -R, GNU follows no symlinks, and busybox only those to files.
     if (kind === "link" && !hasOption("R") && (isFolder || isGnu(files))) return false;
-    // GNU reports a dangling link.
-    return isFolder ? entersFolder(name) : includesFile(name) && (isGnu(files) || files.kind(path) === "file");
+    if (isFolder) return entersFolder(name);
+    if (!includesFile(name)) return false;
+    // GNU reports a dangling link, and skips pipes and devices unless it has -R.
+    if (!files.kind(path)) return isGnu(files);
+    return !isGnu(files) || hasOption("R") || fileTypeOf(files.stat(path)) === "f";
   }
 
   /** Prints a file's selected lines with their context, or only its match count (`-c`) or name (`-l`, `-L`). */
@@ -252,9 +256,9 @@ export const grep: Program = withErrorExitCode(2, async (process) => {
   if (search.selectsNothing) return 1;
   const isRecursive = search.hasOption("r") || search.hasOption("R");
   const paths = search.paths.length > 0 ? search.paths : [isRecursive ? "" : "-"];
-  // GNU omits the name if a recursive search has only one file.
+  // The name is omitted if a recursive search has only one file.
   const isOneFile =
-    paths.length === 1 && (!isRecursive || (isGnu(process.files) && process.files.kind(paths[0] || ".") === "file"));
+    paths.length === 1 && (!isRecursive || process.files.kind(paths[0] || ".") === "file");
   const searcher = new Grep(process, search, search.showsFileNames ?? !isOneFile);
   for (const path of paths) {
     if (searcher.canStop) break;

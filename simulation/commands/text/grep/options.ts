@@ -1,3 +1,4 @@
+import { refuseInApplet } from "../../../lib/command-line/applets.js";
 import { globSource } from "../../../../api/machinery/glob.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
@@ -105,6 +106,8 @@ export async function parseGrepArgs(process: Process, name: string): Promise<Gre
   const lines = sources.flatMap((source) => (options.has("P") ? translatePcre(source) : source).split("\n"));
   const dropsBrace = syntax.extended && !isFixedString && !options.has("P") && options.has("o");
   if (dropsBrace && lines.some((line) => /^\(?\{/.test(line))) refuse("-o for a pattern that begins with {");
+  if (lines.includes("") && (options.has("w") || options.has("o"))) refuseInApplet(process, "an empty pattern");
+  if (lines.length > 1 && options.has("o")) refuseInApplet(process, "-o with several patterns");
   const matchesAll = lines.length === 1 && lines[0] === "" && !syntax.matchWhole;
   const isHopeless = options.value("m") === "0" || (options.has("v") ? matchesAll : lines.length === 0);
   const context = (letter: string): number => parseCount(options.value(letter) ?? options.value("C") ?? "0");

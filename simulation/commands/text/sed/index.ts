@@ -1,3 +1,5 @@
+import { refuseInApplet, isApplet } from "../../../lib/command-line/applets.js";
+import { fileTypeOf } from "../../../lib/text/modes.js";
 import { resultOrError } from "../../../../api/machinery/unless-throws.js";
 import { SystemError, WriteError } from "../../../errors.js";
 import { mayChangeOwners } from "../../../files/capabilities.js";
@@ -59,7 +61,7 @@ async function editInPlace(
   run: (source: LineSource, output: ProgramOutput) => Promise<SedResult>,
 ): Promise<SedResult> {
   const { files } = process;
-  if (files.kind(path) !== "file") {
+  if (!files.kind(path) || fileTypeOf(files.stat(path)) !== "f") {
     if (!files.kind(path)) files.observer?.onChangeOfMissingFile(path);
     await printError(
       process,
@@ -99,6 +101,7 @@ const readDialect = (process: Process, { has }: CommandOptions, isGnuSed = isGnu
   escapes: "sed",
   hasUtf8Locale: usesUtf8(process),
   isGnu: isGnuSed,
+  isApplet: isApplet(process),
   isStrict: isGnuSed && !hasGuessedSystem(process),
   followsPosix: has("posix") || (isGnuSed && process.env.has("POSIXLY_CORRECT")),
   lacksExtensions: has("posix"),
@@ -120,6 +123,8 @@ export const sed: Program = withErrorExitCode(1, async (process) => {
   }
 
   const { lines, endsWithNewline, operands: paths } = await readProgram(process, options, "no script");
+  if (options.has("e") && options.has("f")) refuseInApplet(process, "both -e and -f");
+  if (paths.length > 1 && paths.includes("-")) refuseInApplet(process, "standard input among files");
   const script = lines.join("\n") + (endsWithNewline ? "\n" : "");
   const commands = await runPausable(process, new ScriptParser(script, dialect, process).parse());
   // A script that starts with `#n` has the same effect as -n.

@@ -64,6 +64,10 @@ export class ScriptParser extends TextScanner {
     return syntax.lacksExtensions && (gnuEscape.test(source) || !commands.every(isPortable));
   }
 
+  private refuseInApplet(feature: string): void {
+    if (this.syntax.isApplet) refuse(`what BusyBox makes of ${feature}`);
+  }
+
   private skipSeparators(): void {
     this.match(/[\s;]*/y);
   }
@@ -107,8 +111,10 @@ export class ScriptParser extends TextScanner {
       const block = this.openBlocks.pop();
       if (!block) throw new CommandError("unexpected '}'");
       block.targetIndex = this.commands.length;
-    } else if (action.name === "b" || action.name === "t" || action.name === "T")
+    } else if (action.name === "b" || action.name === "t" || action.name === "T") {
       this.branches.push({ label: this.match(/[ \t]*[^\s;}#]*/y).trim(), action });
+      if (this.source[this.position] === "}") this.refuseInApplet("a brace right after a branch");
+    }
   }
 
   /** Reads the end of a command: a semicolon, a newline, a closing brace or a comment. */
@@ -168,6 +174,7 @@ export class ScriptParser extends TextScanner {
   /** Reads the character after a backslash. Only a delimiter that is not a metacharacter loses its backslash. */
   private readEscape(delimiter: string, isRegex: boolean): string {
     const next = this.source[this.position++] ?? "";
+    if (next === delimiter && /[a-z]/.test(next)) this.refuseInApplet("an escaped letter that is the delimiter");
     const isMetacharacter = isRegex && /[.*[\]^$]/.test(delimiter);
     return next === delimiter && !isMetacharacter ? delimiter : `\\${next}`;
   }
@@ -199,6 +206,7 @@ export class ScriptParser extends TextScanner {
         return this.parseTranslation();
       default:
         if (this.syntax.terminator === "\0" && "=DFlP".includes(name)) refuse(`the command ${name} with -z`);
+        if (name === "l") this.refuseInApplet("the command l");
         if (name === "l" && this.match(/[ \t]*\d/y)) refuse("a width for the command l");
         if (/^[}=dDgGhHlnNpPxzF]$/.test(name)) return { name } as Action;
         if ("eRWv".includes(name)) refuse(`the command ${name}`);
@@ -232,8 +240,10 @@ export class ScriptParser extends TextScanner {
     const parts = parseReplacementParts(replacement);
     const group = Math.max(0, ...parts.map((part) => (typeof part === "object" && "group" in part ? part.group : 0)));
     if (this.syntax.lacksExtensions && group > (regex?.groupCount ?? 0)) refuse(`this \\${group} with --posix`);
-    if (regex && group > regex.groupCount)
+    if (regex && group > regex.groupCount) {
+      this.refuseInApplet("a reference to a missing group");
       throw new CommandError(`invalid reference \\${group} on s command's right hand side`);
+    }
     const nth = Number(/\d+/.exec(flags)?.[0] ?? 1);
     const substitution = { regex, parts, nth, isGlobal: flags.includes("g"), prints: flags.includes("p") };
     return { name: "s", substitution: file ? { ...substitution, file: fromBinaryString(file) } : substitution };
@@ -241,8 +251,9 @@ export class ScriptParser extends TextScanner {
 
   private parseTranslation(): Action {
     const delimiter = this.source[this.position++] ?? "";
-    const from = decodeSedEscapes(this.readUntil(delimiter, "text"));
-    const to = decodeSedEscapes(this.readUntil(delimiter, "text"));
+    const sets = [this.readUntil(delimiter, "text"), this.readUntil(delimiter, "text")];
+    if (sets.some((set) => /\\[^nrt]/.test(set))) this.refuseInApplet("this escape in the command y");
+    const [from, to] = sets.map(decodeSedEscapes);
     if (/[\x80-\xff]/.test(from + to) && this.syntax.hasUtf8Locale) refuse("y with characters outside ASCII");
     if (from.length !== to.length) throw new CommandError("strings for 'y' command are different lengths");
     return { name: "y", map: new Map([...from].map((char, i) => [char, to[i]])) };

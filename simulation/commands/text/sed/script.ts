@@ -6,6 +6,8 @@ import type { Substitution } from "../../../lib/regex/replace.js";
 /** What decides the meaning of a script. */
 export interface SedDialect extends RegexSyntax {
   readonly isGnu: boolean;
+  /** Set where the real sed is known to be BusyBox's. */
+  readonly isApplet: boolean;
   /** Set by POSIXLY_CORRECT and by `--posix`. Only the option also turns off GNU's extensions. */
   readonly followsPosix: boolean;
   readonly lacksExtensions: boolean;

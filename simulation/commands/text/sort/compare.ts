@@ -1,6 +1,6 @@
 /** How `sort` compares lines. */
 
-import { UsageError } from "../../../lib/command-line/options.js";
+import { UsageError, refuse } from "../../../lib/command-line/options.js";
 import { MONTHS } from "../../../lib/text/dates.js";
 
 export type SortValue = string | number;
@@ -85,6 +85,7 @@ function humanSizeValue(text: string): number {
 }
 /** Returns the sort value for `-g`. Non-numeric strings sort first. */
 function floatValue(text: string): number {
+  if (/^\s*[-+]?(?:inf|nan|0x)/i.test(text)) refuse("sorting infinite, undefined or hexadecimal numbers");
   const found = Number.parseFloat(text);
   return Number.isNaN(found) ? Number.NEGATIVE_INFINITY : found;
 }

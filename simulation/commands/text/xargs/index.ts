@@ -4,7 +4,7 @@ import type { Process, Program } from "../../../kernel/program.js";
 import { DEV_NULL } from "../../../kernel/streams/descriptor.js";
 import { printErrorAndReturn } from "../../../lib/command-line/complain.js";
 import { parseCount } from "../../../lib/command-line/numbers.js";
-import { type CommandOptions, readOptions, UsageError } from "../../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, UsageError, refuse } from "../../../lib/command-line/options.js";
 import { fromBinaryString, requireInput, toBinaryString } from "../../../lib/io/bytes.js";
 import { openInput } from "../../../lib/io/streams.js";
 import { decodeSedEscapes } from "../../../lib/regex/replace.js";
@@ -38,7 +38,8 @@ class Xargs {
       await process.stderr.write(`${args.join(" ")}${options.has("p") ? " ?..." : "\n"}`);
     if (options.has("p") && !(await readConfirmation(process, openInput(process, "/dev/tty")))) return;
 
-    const descriptors = new Map(process.descriptors).set(0, DEV_NULL);
+    const descriptors = new Map(process.descriptors);
+    if (!options.has("a")) descriptors.set(0, DEV_NULL);
     const exited = resultOrError(SystemError, () => process.run({ args, descriptors }).exited);
     if (exited instanceof SystemError) {
       const code = exited.code === "ENOENT" ? EXIT_CODES.notFound : EXIT_CODES.cannotRun;
@@ -87,7 +88,7 @@ async function runForEachItem(
 
 function readLimit(options: CommandOptions, letter: string): number {
   const text = options.value(letter);
-  return text === undefined ? Number.POSITIVE_INFINITY : parseCount(text);
+  return text === undefined ? Number.POSITIVE_INFINITY : parseCount(text) || refuse(`-${letter} 0`);
 }
 
 /** Runs the command repeatedly, each time with as many words as the limits allow. */
@@ -101,6 +102,7 @@ async function runBatches(
   const maxLines = readLimit(options, "L");
   const maxLength = Math.min(MAX_COMMAND_LENGTH, readLimit(options, "s"));
   const baseCommandLength = command.reduce((sum, word) => sum + word.length + 1, 0);
+  if (baseCommandLength >= maxLength) refuse("a command that leaves no room for arguments");
 
   let items: string[] = [];
   let commandLength = baseCommandLength;
@@ -141,7 +143,7 @@ export const xargs: Program = async (process) => {
   if (options.has("0")) delimiter = "\0";
   else if (options.has("d")) delimiter = decodeSedEscapes(toBinaryString(options.value("d") as string));
   else if (options.has("I")) delimiter = "\n";
-  const words = delimiter === undefined ? splitWords(process, input) : splitAtDelimiter(process, input, delimiter);
+  const words = delimiter === undefined ? splitWords(input) : splitAtDelimiter(process, input, delimiter);
 
   const placeholder = options.value("I");
   process.checkpoint?.children.keepEnded();

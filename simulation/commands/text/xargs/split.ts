@@ -1,6 +1,7 @@
+import { readChunks } from "../../../lib/io/streams.js";
 import type { Process, ProgramInput } from "../../../kernel/program.js";
 import { UsageError } from "../../../lib/command-line/options.js";
-import { lineBatches } from "../../../lib/io/bytes.js";
+import { lineBatches, fromBytes } from "../../../lib/io/bytes.js";
 
 /** The longest command line, as in busybox. */
 export const MAX_COMMAND_LENGTH = 32 * 1024;
@@ -12,66 +13,47 @@ export interface XargsWord {
 }
 
 class XargsWordSplitter {
-  /** The word that is being read. It outlasts a line only if a backslash escapes the line break. */
-  unfinishedWord: string | undefined;
+  /** The word that is being read. */
+  private word: string | undefined;
+  private quote: string | undefined;
+  private isEscaped = false;
 
-  /** Yields the words that end in this line. */
-  *splitLine(line: string): Generator<XargsWord> {
-    // Only the next word tells that this one is not the last of its line.
-    let previous: string | undefined;
-    for (let index = 0; index < line.length; index++) {
-      const char = line[index];
-      if (char === " " || char === "\t") {
-        previous = this.takeWord() ?? previous;
-        continue;
-      }
-      if (previous !== undefined) yield { text: previous, endsLine: false };
-      previous = undefined;
-      if (char === '"' || char === "'") {
-        index = this.appendQuoted(line, index);
-      } else if (char !== "\\") {
-        this.append(char);
-      } else if (index + 1 < line.length) {
-        index++;
-        this.append(line[index]);
-      } else {
-        // The line ends with a backslash, so the word continues on the next line.
-        this.append("\n");
-        return;
-      }
+  /** Yields the words that end in this part of the input. */
+  *split(text: string): Generator<XargsWord> {
+    for (const char of text) {
+      const isSeparator = !this.isEscaped && !this.quote && (char === " " || char === "\t" || char === "\n");
+      if (!isSeparator) this.read(char);
+      // A line that ends with a blank continues on the next one. Source: POSIX, xargs -L.
+      else yield* this.endWord(char === "\n");
     }
-    const text = this.takeWord() ?? previous;
-    if (text !== undefined) yield { text, endsLine: true };
   }
 
-  private append(text: string): void {
-    this.unfinishedWord = (this.unfinishedWord ?? "") + text;
-    if (this.unfinishedWord.length > MAX_COMMAND_LENGTH) throw new UsageError("argument line too long");
+  *endWord(endsLine: boolean): Generator<XargsWord> {
+    if (this.quote) throw this.unmatchedQuoteError();
+    const text = this.word;
+    this.word = undefined;
+    if (text !== undefined) yield { text, endsLine };
   }
 
-  /** Appends the text between a pair of quotes, and returns the index of the closing quote. */
-  private appendQuoted(line: string, openingIndex: number): number {
-    const quote = line[openingIndex];
-    const closingIndex = line.indexOf(quote, openingIndex + 1);
-    if (closingIndex < 0) throw new UsageError(`unmatched ${quote === "'" ? "single" : "double"} quote`);
-    this.append(line.slice(openingIndex + 1, closingIndex));
-    return closingIndex;
+  private read(char: string): void {
+    if (this.quote && char === "\n") throw this.unmatchedQuoteError();
+    const isLiteral = this.isEscaped || (this.quote ? char !== this.quote : !`"'\\`.includes(char));
+    this.word = (this.word ?? "") + (isLiteral ? char : "");
+    if (this.word.length > MAX_COMMAND_LENGTH) throw new UsageError("argument line too long");
+    this.isEscaped = !isLiteral && char === "\\";
+    if (!isLiteral && !this.isEscaped) this.quote = this.quote ? undefined : char;
   }
 
-  private takeWord(): string | undefined {
-    const word = this.unfinishedWord;
-    this.unfinishedWord = undefined;
-    return word;
+  private unmatchedQuoteError(): UsageError {
+    return new UsageError(`unmatched ${this.quote === "'" ? "single" : "double"} quote`);
   }
 }
 
 /** Splits the input into words at whitespace, respecting quotes and backslash escapes. Throws UsageError. */
-export async function* splitWords(process: Process, input: ProgramInput): AsyncGenerator<XargsWord> {
+export async function* splitWords(input: ProgramInput): AsyncGenerator<XargsWord> {
   const splitter = new XargsWordSplitter();
-  for await (const { lines } of lineBatches(process, input)) {
-    for (const line of lines) yield* splitter.splitLine(line);
-  }
-  if (splitter.unfinishedWord !== undefined) yield { text: splitter.unfinishedWord, endsLine: true };
+  for await (const bytes of readChunks(input)) yield* splitter.split(fromBytes(bytes));
+  yield* splitter.endWord(true);
 }
 
 /** Splits the input into lines, or at another character. */
