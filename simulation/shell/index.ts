@@ -1,6 +1,8 @@
 /** The shells, and standalone versions of commands such as `echo` and `test`. */
+import { isGnu } from "../files/users.js";
+import { refuse } from "../lib/command-line/options.js";
 import type { Process, Program } from "../kernel/program.js";
-import { commandName, printingProgram } from "../lib/command-line/complain.js";
+import { commandName, printingProgram, withErrorReporting } from "../lib/command-line/complain.js";
 import { writeAndReturn } from "../lib/io/write.js";
 import { formatEcho } from "./builtins/echo.js";
 import { printf } from "./builtins/printf.js";
@@ -15,10 +17,17 @@ const errorPrinter =
     process.stderr.write(`${commandName(process)}: ${forDialect(words, "ash")}\n`);
 
 const testProgram: Program = async (process) => {
-  const result = test(process, process.args, "ash");
+  const result = test(process, process.args, isGnu(process.files) ? "bash" : "ash");
   if (typeof result === "number") return result;
   await errorPrinter(process)(result.messages);
   return 2;
+};
+
+const printfProgram: Program = (process) => {
+  // GNU's printf reads these escapes in another way than BusyBox's.
+  const hasOtherEscape = /\\(?:x(?![\da-fA-F])|[uU"])/.test(process.args[1]?.replaceAll("\\\\", "") ?? "");
+  if (hasOtherEscape && isGnu(process.files)) refuse("this escape");
+  return printf({ process, dialect: "ash", env: process.env, printError: errorPrinter(process) }, process.args);
 };
 
 export const SHELL_PROGRAMS: Readonly<Record<string, Program>> = {
@@ -27,10 +36,9 @@ export const SHELL_PROGRAMS: Readonly<Record<string, Program>> = {
   bash: createShellProgram("bash"),
   clear,
   dash: createShellProgram("dash"),
-  echo: (process) => writeAndReturn(process.stdout, formatEcho(process.args)),
+  echo: (process) => writeAndReturn(process.stdout, formatEcho(process.args, isGnu(process.files) ? "bash" : "ash")),
   false: () => 1,
-  printf: (process) =>
-    printf({ process, dialect: "ash", env: process.env, printError: errorPrinter(process) }, process.args),
+  printf: withErrorReporting(printfProgram),
   pwd: printingProgram((process) => `${process.files.folder}\n`),
   reset,
   sh: createShellProgram("ash"),

@@ -2,6 +2,7 @@
 
 import { request } from "node:http";
 import { PassThrough } from "node:stream";
+import { onTestFinished } from "vitest";
 import { toReference } from "../../api/machinery/image-reference.js";
 import { manualClock } from "../../client/clock/clock.js";
 import type { ContainerConfig, RunningContainer } from "../../containers/contract/index.js";
@@ -84,6 +85,13 @@ export async function execute(
   const [stdout, stderr] = [new PassThrough({ highWaterMark: 1e8 }), new PassThrough({ highWaterMark: 1e8 })];
   const code = await container.exec(command, { stdout, stderr }).exited;
   return { code, out: String(readBuffered(stdout)), error: String(readBuffered(stderr)) };
+}
+
+/** Runs a script in a new container of an official image, as `kubectl exec` does. */
+export async function runScript(image: string, script: string): ReturnType<typeof execute> {
+  const { container } = cluster().start({ image: `docker.io/library/${image}`, command: ["sleep", "1000"] });
+  onTestFinished(() => container.kill());
+  return execute(container, ["sh", "-c", script]);
 }
 
 /** What a user sees who types these lines. */

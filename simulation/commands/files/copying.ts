@@ -1,5 +1,6 @@
 /** Copies and removes whole trees of files. */
 
+import { isApplet } from "../../lib/command-line/applets.js";
 import { fileTypeOf } from "../../lib/text/modes.js";
 import { isWithin } from "../../../api/machinery/paths.js";
 import { SystemError, tryCall, unlessFailsWith, WriteError } from "../../errors.js";
@@ -208,7 +209,9 @@ export async function copy(process: Process, from: string, to: string, options: 
   const isSameFile =
     existing && files.kind(to) && files.stat(to).inode === stat.inode && files.real(to) === files.real(from);
   if (isSameFile) return printErrorAndReturn(process, `'${from}' and '${to}' are the same file`, 1);
-  if (existing && (options.noClobber || (options.onlyIfNewer && existing.modified >= stat.modified))) return 0;
+  // BusyBox compares whole seconds.
+  const toTime = ({ modified }: Stat): number => (isApplet(process) ? Math.floor(modified / 1000) : modified);
+  if (existing && (options.noClobber || (options.onlyIfNewer && toTime(existing) >= toTime(stat)))) return 0;
 
   await options.onCopied?.(from, to);
   if (stat.kind === "file" && !options.link) {

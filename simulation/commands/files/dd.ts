@@ -41,6 +41,7 @@ function parseOperands(args: readonly string[]): ReadonlyMap<string, string> {
     const flags = /^(?:conv|[io]flag)$/.test(key) ? value.split(",") : [];
     const unknown = flags.find((flag) => !HARMLESS_FLAGS.test(flag) || (flag === "sync" && key === "conv"));
     if (unknown) throw new UsageError(unsimulatedOrUnknown(`${key}=${unknown}`));
+    if (/^(?:\s|\d+x)/.test(value) && key !== "if" && key !== "of") refuse(`this form of a number in ${word}`);
     found.set(key, value);
   }
   return found;
@@ -169,6 +170,7 @@ export const truncate: Program = async (process) => {
   const options = readOptions(process.args, "c,no-create s,size:");
   const text = options.value("s");
   const [, sign, digits = ""] = /^([-+]?)(.*)$/.exec(text ?? "") ?? [];
+  if (/^[<>/%]/.test(digits)) refuse(`the size ${text}`);
   const size = parseSize(digits);
   if (size === undefined)
     throw new UsageError(text === undefined ? "you must specify '-s'" : `invalid number '${text}'`);

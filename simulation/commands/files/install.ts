@@ -1,3 +1,4 @@
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { lookUpId, readGroups, readUsers } from "../../files/users.js";
 import type { Program } from "../../kernel/program.js";
@@ -32,6 +33,7 @@ export const install: Program = async (process) => {
     "d,directory p,preserve-timestamps v,verbose m,mode: o,owner: g,group: t,target-directory: cDs",
   );
   const { files } = process;
+  if (/\D/.test(options.value("m") ?? "")) refuseInApplet(process, "a symbolic mode");
   const applyAttributes = createAttributeSetter(files, options);
   if (options.has("d"))
     return forEachOperand(process, options.operands, (path) => {

@@ -1,5 +1,6 @@
 /** `ls`, with the output format of GNU coreutils or of busybox, depending on the image. */
 
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { findTimeZone } from "../../lib/text/time-zones.js";
 import { compareValues } from "../../../api/machinery/compare.js";
 import type { Stat } from "../../files/node.js";
@@ -307,6 +308,9 @@ export const ls: Program = async (process) => {
     (path) => found.push(listing.statFile(path, path, followLinks)),
     (path, text) => (listing.isGnu ? `cannot access '${path}': ${text}` : `${path}: ${text}`),
   );
+
+  const hasBrokenLink = found.some(({ path }) => !process.files.kind(path));
+  if (hasBrokenLink && ![..."lnFs"].some(options.has)) refuseInApplet(process, "a broken link");
 
   const isFolder = ({ stat }: LsFile): boolean => stat.kind === "directory" && !options.has("d");
   const files = sortFiles(

@@ -50,7 +50,10 @@ async function createAndPrint(
 }
 
 export const mktemp: Program = async (process) => {
-  const options = readOptions(process.args, "d,directory q,quiet u,dry-run p,tmpdir: t");
+  // Without a value, `--tmpdir` means the default folder.
+  const args = process.args.map((word) => (word === "--tmpdir" ? "-t" : word));
+  const options = readOptions(args, "d,directory q,quiet u,dry-run p,tmpdir: t");
+  if (options.has("p") && options.has("t") && process.env.get("TMPDIR")) refuse("-p with -t and TMPDIR");
   const pathTemplate = resolveTemplate(process, options);
   const [, prefix, trailingXs = ""] = /^(.*?)(X*)$/s.exec(pathTemplate) ?? [];
   const withGnu = isGnu(process.files);

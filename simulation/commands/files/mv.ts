@@ -5,7 +5,7 @@ import type { Process, Program } from "../../kernel/program.js";
 import { forEachOperand, printErrorAndReturn } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
 import { confirm } from "./confirm.js";
-import { baseName, copy, join, lstatIfExists, remove } from "./copying.js";
+import { baseName, copy, join, lstatIfExists, remove, trimTrailingSlashes } from "./copying.js";
 import { sourcesAndTarget } from "./targets.js";
 
 async function copyAndRemove(process: Process, from: string, to: string): Promise<number> {
@@ -66,7 +66,7 @@ export const mv: Program = async (process) => {
     failureCode ||= moveCode;
   };
   const code = await forEachOperand(process, sources, move, (from, text) => {
-    if (!withGnu) return `can't rename '${from}': ${text}`;
+    if (!withGnu) return `can't rename '${trimTrailingSlashes(from)}': ${text}`;
     if (!lstatIfExists(files, from)) return `cannot stat '${from}': ${text}`;
     const isIntoItself = text === new SystemError("EINVAL").message;
     return isIntoItself

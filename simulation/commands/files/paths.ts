@@ -82,10 +82,11 @@ export const realpath: Program = async (process) => {
   const terminator = options.has("z") ? "\0" : "\n";
   if (options.operands.length === 0) throw new UsageError("missing operand");
   return forEachOperand(process, options.operands, async (path) => {
-    const absolutePath = realPath(files, path, allowedMissingNames(options));
+    const missing = allowedMissingNames(options);
+    const absolutePath = realPath(files, path, missing);
     if (options.has("s") && (relativeTo !== undefined || absolutePath !== posix.resolve(files.folder, path)))
       refuse("-s with symbolic links or --relative-to");
-    const shownPath = relativeTo === undefined ? absolutePath : relativePath(realPath(files, relativeTo), absolutePath);
+    const shownPath = relativeTo === undefined ? absolutePath : relativePath(realPath(files, relativeTo, missing), absolutePath);
     await process.stdout.write(shownPath + terminator);
   });
 };

@@ -149,7 +149,7 @@ function describeContents(bytes: Uint8Array): string {
   if (bytes.length === 0) return "empty";
   const text = Buffer.from(bytes).toString();
   // Control characters, long lines, a missing last newline and a leading number all change the description.
-  if (/[^\P{Cc}\t\n]|\ufffd|^\ufeff|^\d{6}|^[<%]|.{300}|[^\n]$/u.test(text)) refuse("recognizing this format");
+  if (/[^\P{Cc}\t\n]|\ufffd|^\ufeff|^\d{6}|^[<%!]|.{300}|[^\n]$/u.test(text)) refuse("recognizing this format");
   const encoding = /^[\0-~]*$/.test(text) ? "ASCII text" : "Unicode text, UTF-8 text";
   if (/^\s*[[{]/.test(text)) return unlessThrows(() => JSON.parse(text)) ? "JSON text data" : encoding;
   if (!text.startsWith("#!")) return encoding;
@@ -161,6 +161,7 @@ export const file: Program = async (process) => {
   const options = readOptions(process.args, "b,brief L,dereference");
   const { files } = process;
   const describeFile = (path: string): string => {
+    if (path === "-") refuse("reading standard input");
     const found = options.has("L") ? files.stat(path) : files.lstat(path);
     if (found.kind === "link") return `${files.kind(path) ? "" : "broken "}symbolic link to ${files.readLink(path)}`;
     const type = fileTypeOf(found);

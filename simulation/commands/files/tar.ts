@@ -131,9 +131,11 @@ async function gunzipIfNeeded({ process, options }: TarTask, input: ProgramInput
   input.unread(first);
   if (OTHER_COMPRESSION.test(fromBytes(first.subarray(0, 8)))) refuse("this kind of compression");
   if (first[0] !== 0x1f || (first.length > 1 && first[1] !== 0x8b)) return input;
-  // GNU recognizes the compression only in a file that it opens itself.
-  if (isGnu(process.files) && !options.has("z") && (options.value("f") ?? "-") === "-")
-    throw new ArchiveError("Archive is compressed. Use -z option");
+  if (!options.has("z") && (options.value("f") ?? "-") === "-") {
+    // GNU recognizes the compression only in a file that it opens itself, and BusyBox not in a pipe.
+    if (isGnu(process.files)) throw new ArchiveError("Archive is compressed. Use -z option");
+    if (isApplet(process) && !process.descriptors.get(0)?.file) throw new ArchiveError("invalid tar magic");
+  }
   return inputFromChunks(streamThroughZlib(process, readChunks(input), createGunzip()));
 }
 
@@ -143,13 +145,12 @@ async function extractOrList(task: TarTask, archive: ProgramInput): Promise<numb
   const requestedNames = names.map(trimTrailingSlashes);
   const foundNames = new Set<string>();
   const stripComponents = Number(options.value("strip-components") ?? 0);
-  // BusyBox keeps modes for any user.
-  const keepsModes = process.files.user.uid === 0 || isApplet(process);
+  const isRoot = process.files.user.uid === 0;
   const { extract, finish } = createExtractor(process, {
     stripComponents,
     keepTime: !options.has("m"),
     keepOwner: !options.has("o"),
-    keepMode: options.has("p") || (keepsModes && !options.has("no-same-permissions")),
+    keepMode: (options.has("p") && !isApplet(process)) || (isRoot && !options.has("no-same-permissions")),
     keepOld: options.has("k"),
     overwrite: options.has("overwrite"),
   });

@@ -1,8 +1,7 @@
 import { isGnu } from "../../files/users.js";
-import { OutOfMemory } from "../../errors.js";
 import { type Program, type Process } from "../../kernel/program.js";
 import { type CommandOptions, readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
-import { eachFile, toBinaryString, filterText, type TextFilter, eachLine, toBytes, MAX_VALUE_LENGTH } from "../../lib/io/bytes.js";
+import { eachFile, toBinaryString, filterText, type TextFilter, eachLine, toBytes, checkUnfinishedLine } from "../../lib/io/bytes.js";
 
 /** An inclusive range of positions, which count from 1. */
 type CutRange = readonly [first: number, last: number];
@@ -35,7 +34,9 @@ function cutBytes(ranges: readonly CutRange[], isSelected: CutSelection, isCompl
   };
 }
 
-function cutFields(isSelected: CutSelection, delimiter: string, joiner: string, skipsPlainLines: boolean): TextFilter {
+function cutFields(process: Process, options: CommandOptions, isSelected: CutSelection, delimiter: string): TextFilter {
+  const joiner = options.has("O") ? toBinaryString(options.value("O") || refuse("an empty delimiter")) : delimiter;
+  const skipsPlainLines = options.has("s");
   let position = 1;
   let hasPrintedField = false;
   // What becomes of the first field depends on whether a delimiter follows it.
@@ -50,7 +51,7 @@ function cutFields(isSelected: CutSelection, delimiter: string, joiner: string, 
   const addToField = (text: string): string => {
     if (position > 1 || printsFirstField) return isSelected(position) ? text : "";
     firstField += text;
-    if (firstField.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+    checkUnfinishedLine(process, firstField.length, text);
     return "";
   };
   return {
@@ -97,6 +98,7 @@ export const cut: Program = async (process) => {
   if (!list) throw new UsageError("expected a list of bytes, characters, or fields");
   if (otherList) refuse("more than one list");
   const ranges = parseRanges(list.value);
+  if (process.args.some((word) => word.startsWith("-O")) && isGnu(process.files)) refuse("option -O");
   const isComplement = options.has("complement");
   const isSelected: CutSelection = (position) =>
     ranges.some(([first, last]) => position >= first && position <= last) !== isComplement;
@@ -112,6 +114,5 @@ export const cut: Program = async (process) => {
   if (given.length > 1 && isGnu(process.files)) throw new UsageError("the delimiter must be a single character");
   const delimiter = given[0] ?? "\0";
   if (delimiter === "\n") return cutLines(process, options, isSelected);
-  const joiner = options.has("O") ? toBinaryString(options.value("O") || refuse("an empty delimiter")) : delimiter;
-  return filterText(process, options.operands, cutFields(isSelected, delimiter, joiner, options.has("s")));
+  return filterText(process, options.operands, cutFields(process, options, isSelected, delimiter));
 };

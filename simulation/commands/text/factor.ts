@@ -1,7 +1,7 @@
 import type { Process, Program } from "../../kernel/program.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { printError } from "../../lib/command-line/complain.js";
-import { eachLine } from "../../lib/io/bytes.js";
+import { eachShortLine } from "../../lib/io/bytes.js";
 
 /** How many divisors are tried before yielding to the event loop. */
 const BATCH_SIZE = 1_000_000;
@@ -40,7 +40,7 @@ export const factor: Program = async (process) => {
   const operands = process.args.slice(1);
   for (const word of operands) await printFactors(word);
   if (operands.length === 0) {
-    for await (const line of eachLine(process, process.stdin)) {
+    for await (const line of eachShortLine(process, process.stdin)) {
       const words = line.split(/\s+/).filter((word) => word !== "");
       for (const word of words) await printFactors(word);
     }

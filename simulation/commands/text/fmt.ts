@@ -1,7 +1,7 @@
 import type { Program } from "../../kernel/program.js";
 import { expandNumericOption, parseCount } from "../../lib/command-line/numbers.js";
 import { readOptions, refuse } from "../../lib/command-line/options.js";
-import { BufferedOutput, eachFile, eachLine } from "../../lib/io/bytes.js";
+import { BufferedOutput, eachFile, eachShortLine } from "../../lib/io/bytes.js";
 
 const TRAILING_BLANKS = /(?<![ \t])[ \t]+$/;
 /** Once fmt has read a tab, it rewrites these: two spaces before a tab stop, and a tab that is no indentation. */
@@ -49,5 +49,5 @@ export const fmt: Program = async (process) => {
   const options = readOptions(expandNumericOption(process.args, "w"), "w,width:");
   const width = parseCount(options.value("w") ?? "75");
   const output = new BufferedOutput(process.stdout);
-  return eachFile(process, options.operands, (input) => fillParagraphs(eachLine(process, input), width, output));
+  return eachFile(process, options.operands, (input) => fillParagraphs(eachShortLine(process, input), width, output));
 };

@@ -1,5 +1,5 @@
 import type { Process, Program } from "../../kernel/program.js";
-import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
 import { BufferedOutput, eachLine, requireInput, toBinaryString } from "../../lib/io/bytes.js";
 import { Allocation, ENTRY_OVERHEAD, STRING_OVERHEAD } from "../../lib/process/memory.js";
 
@@ -7,6 +7,8 @@ interface JoinRow {
   readonly key: string;
   readonly fields: readonly string[];
 }
+
+const MAX_GROUP_ROWS = 100_000;
 
 /** Groups the rows of a sorted file by their key. */
 async function* readGroups(
@@ -27,6 +29,8 @@ async function* readGroups(
     }
     memory.grow(line.length + ENTRY_OVERHEAD + fields.length * STRING_OVERHEAD);
     group.push(row);
+    // The real join needs no end of the group once the other file has ended.
+    if (group.length > MAX_GROUP_ROWS) refuse("so many lines with one key");
   }
   if (group.length > 0) yield group;
 }

@@ -1,7 +1,7 @@
 import { refuseInApplet } from "../../lib/command-line/applets.js";
 import type { Program } from "../../kernel/program.js";
 import { checkedWidth } from "../../lib/command-line/numbers.js";
-import { readOptions, UsageError } from "../../lib/command-line/options.js";
+import { readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
 import { mapLines, toBinaryString } from "../../lib/io/bytes.js";
 
 export const nl: Program = async (process) => {
@@ -11,6 +11,7 @@ export const nl: Program = async (process) => {
   );
   // The style selects the lines to number: all (`a`), non-empty (`t`) or none (`n`).
   const style = options.value("b") ?? "t";
+  if (style.startsWith("p")) refuse("numbering by a pattern");
   if (!["a", "t", "n"].includes(style)) throw new UsageError(`invalid body numbering style: '${style}'`);
   const step = Number(options.value("i") ?? 1);
   const width = checkedWidth(Number(options.value("w") ?? 6));

@@ -1,7 +1,8 @@
+import { readChunks, NEWLINE, inputFromChunks } from "../../lib/io/streams.js";
 import { refuseInApplet } from "../../lib/command-line/applets.js";
-import type { Process, Program } from "../../kernel/program.js";
+import { type Process, type Program, type ProgramInput } from "../../kernel/program.js";
 import { readOptions } from "../../lib/command-line/options.js";
-import { BufferedOutput, eachLine, requireInput, toBinaryString, filterInput, type TextFilter } from "../../lib/io/bytes.js";
+import { BufferedOutput, requireInput, toBinaryString, filterInput, type TextFilter, fromBytes } from "../../lib/io/bytes.js";
 import { decodeSedEscapes } from "../../lib/regex/replace.js";
 
 /** Splits the value of `-d` into single characters. `\0` means no delimiter. */
@@ -36,18 +37,38 @@ const pasteSerially: PasteLayout = async (process, paths, delimiters, output) =>
   }
 };
 
-/** Prints each file as one column. */
+/** Prints the next line without its newline, as it arrives. At the end of the input, it does not even print `prefix`. */
+async function copyLine(input: ProgramInput, prefix: string, output: BufferedOutput): Promise<boolean> {
+  let hasLine = false;
+  for await (const bytes of readChunks(input)) {
+    const end = bytes.indexOf(NEWLINE);
+    if (end >= 0) input.unread(bytes.subarray(end + 1));
+    await output.add((hasLine ? "" : prefix) + fromBytes(end < 0 ? bytes : bytes.subarray(0, end)));
+    hasLine = true;
+    if (end >= 0) break;
+  }
+  return hasLine;
+}
+
+/** Prints each file as one column. The operands `-` take the lines of standard input in turn. */
 const pasteSideBySide: PasteLayout = async (process, paths, delimiters, output) => {
-  // All `-` operands share one reader, so they take lines of standard input in turn.
-  const stdin = paths.includes("-") ? eachLine(process, process.stdin) : undefined;
-  const inputs = paths.map((path) => (path === "-" && stdin ? stdin : eachLine(process, requireInput(process, path))));
+  const inputs = paths.map((path) => inputFromChunks(readChunks(requireInput(process, path))));
+  const stdin = inputs[paths.indexOf("-")];
   for (;;) {
-    const lines: (string | undefined)[] = [];
-    for (const input of inputs) lines.push((await input.next()).value);
-    if (lines.every((line) => line === undefined)) break;
-    if (lines.includes(undefined)) refuseInApplet(process, "columns of different lengths");
-    const cells = lines.map((line, column) => delimiterBefore(column, delimiters) + (line ?? ""));
-    await output.add(`${cells.join("")}\n`);
+    let lineCount = 0;
+    // The delimiters wait for a line, because no row is printed once all files have ended.
+    let pending = "";
+    for (const [column, path] of paths.entries()) {
+      pending += delimiterBefore(column, delimiters);
+      const hasLine = await copyLine(path === "-" ? stdin : inputs[column], pending, output);
+      if (!hasLine) continue;
+      pending = "";
+      lineCount++;
+    }
+    if (lineCount === 0) return;
+    if (lineCount < paths.length) refuseInApplet(process, "columns of different lengths");
+    await output.add(`${pending}\n`);
+    await process.turn();
   }
 };
 

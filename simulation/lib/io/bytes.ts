@@ -2,13 +2,14 @@
  * Input and output helpers for the text commands. They hold data in binary strings, which have one character per byte
  * as in the C locale, so that all bytes are preserved. File names are normal strings.
  */
+import { refuseInApplet } from "../command-line/applets.js";
 import { OutOfMemory } from "../../errors.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../kernel/program.js";
 import { tryOrFail } from "../command-line/complain.js";
-import { type CommandOptions, UsageError } from "../command-line/options.js";
+import { type CommandOptions, UsageError, refuse } from "../command-line/options.js";
 import { Allocation, STRING_OVERHEAD } from "../process/memory.js";
 import { ChunkBuffer } from "./chunk-buffer.js";
-import { eachInput, NEWLINE, openInput, readChunks } from "./streams.js";
+import { eachInput, NEWLINE, openInput, readChunks, readLine } from "./streams.js";
 
 export const toBytes = (text: string): Buffer => Buffer.from(text, "latin1");
 export const fromBytes = (bytes: Uint8Array): string =>
@@ -30,6 +31,25 @@ export interface Lines {
   readonly endsWithNewline: boolean;
 }
 
+/** Up to this length, a command may wait for the end of a line where the real one goes on. */
+const MAX_AWAITED_LENGTH = 256 * 1024;
+
+/** BusyBox also ends a line at NUL, so it keeps up with `/dev/zero`. `length` is that of the line so far. */
+export function checkUnfinishedLine(process: Process, length: number, lastPart: string): void {
+  if (length > MAX_AWAITED_LENGTH && lastPart.includes("\0")) refuseInApplet(process, "NUL in a long line");
+  if (length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+}
+
+/** Yields lines for a command whose real version reads word by word, and so needs no end of a line. */
+export async function* eachShortLine(process: Process, input: ProgramInput): AsyncGenerator<string> {
+  for (;;) {
+    const line = await readLine(process, input, MAX_AWAITED_LENGTH);
+    if (!line) return;
+    if (line.length > MAX_AWAITED_LENGTH) refuse("such a long line");
+    yield fromBytes(line).replace(/\n$/, "");
+  }
+}
+
 /** Yields non-empty batches of lines as they arrive. */
 export async function* lineBatches(process: Process, input: ProgramInput, terminator = "\n"): AsyncGenerator<Lines> {
   const partialLine = new ChunkBuffer(process);
@@ -43,7 +63,7 @@ export async function* lineBatches(process: Process, input: ProgramInput, termin
         if (lastTerminator === text.length - 1) continue;
       }
       partialLine.add(bytes.subarray(lastTerminator + 1));
-      if (partialLine.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+      checkUnfinishedLine(process, partialLine.length, text);
     }
     if (partialLine.length > 0) yield { lines: [fromBytes(partialLine.take())], endsWithNewline: false };
   } finally {

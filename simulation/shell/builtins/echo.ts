@@ -17,8 +17,9 @@ export function formatEcho(args: readonly string[], dialect: Dialect = "ash"): U
   const options = leadingOptions(words, dialect);
   const letters = options.join("");
   const addsNewline = !letters.includes("n");
-  // Of `-e` and `-E`, the later one wins.
-  const expandsEscapes = dialect === "dash" || letters.lastIndexOf("e") > letters.lastIndexOf("E");
+  // Of `-e` and `-E`, the later one wins. BusyBox ignores `-E`.
+  const lastOff = dialect === "ash" ? -1 : letters.lastIndexOf("E");
+  const expandsEscapes = dialect === "dash" || letters.lastIndexOf("e") > lastOff;
 
   const text = words.slice(options.length).join(" ");
   if (!expandsEscapes) return encode(addsNewline ? `${text}\n` : text);

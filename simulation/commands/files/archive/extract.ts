@@ -1,3 +1,4 @@
+import { isApplet } from "../../../lib/command-line/applets.js";
 import { ENTRY_OVERHEAD } from "../../../lib/process/memory.js";
 import { SystemError, WriteError } from "../../../errors.js";
 import { mayChangeOwners } from "../../../files/capabilities.js";
@@ -72,6 +73,9 @@ export function createExtractor(process: Process, options: ExtractOptions): TarE
     const linkTarget = stripComponents(member.linkTarget, options.stripComponents);
     // A file that was archived twice is a link to itself.
     if (member.kind === "join" && linkTarget === path) return true;
+    // Unless BusyBox restores modes, it leaves an existing folder's as it is.
+    const keepsFolder = member.kind === "directory" && !options.keepMode && isApplet(process);
+    if (keepsFolder && files.kind(path) === "directory") return true;
     const oldKind = member.kind === "directory" ? undefined : lstatIfExists(files, path)?.kind;
     // Remove the existing file first, so that the write does not follow a symlink or change other hard links.
     if (oldKind && !(options.overwrite && oldKind === "file" && member.kind === "file")) files.remove(path);

@@ -1,7 +1,6 @@
-import { OutOfMemory } from "../../../errors.js";
 import type { Process, ProgramInput } from "../../../kernel/program.js";
 import { refuse } from "../../../lib/command-line/options.js";
-import { fromBytes, MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
+import { fromBytes, checkUnfinishedLine } from "../../../lib/io/bytes.js";
 import { Allocation } from "../../../lib/process/memory.js";
 import type { AwkDialect } from "./dialect.js";
 import { hasAnchor } from "./record.js";
@@ -15,7 +14,7 @@ export class RecordReader {
   private readonly memory: Allocation;
 
   constructor(
-    process: Process,
+    private readonly process: Process,
     private readonly input: ProgramInput,
     private readonly dialect: AwkDialect,
   ) {
@@ -77,7 +76,7 @@ export class RecordReader {
         this.text = this.text.slice(this.position) + fromBytes(bytes);
         this.position = 0;
         this.memory.resize(this.text.length);
-        if (this.text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+        checkUnfinishedLine(this.process, this.text.length - bytes.length, fromBytes(bytes));
       }
     }
   }

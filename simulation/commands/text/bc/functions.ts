@@ -4,7 +4,7 @@
  */
 
 import type { Pausable } from "../../../../api/machinery/work.js";
-import { CommandError } from "../../../lib/command-line/options.js";
+import { CommandError, refuse } from "../../../lib/command-line/options.js";
 import { checkSize, type Decimal, fromInteger, integerRoot, rescale } from "./number.js";
 
 type Series = (x: bigint, unit: bigint) => Pausable<bigint>;
@@ -40,6 +40,8 @@ const oddSum = (x: bigint, square: bigint, unit: bigint): Pausable<bigint> =>
   );
 
 const exponential: Series = function* (x, unit) {
+  // The guard digits would not be enough.
+  if (x > 20n * unit) refuse("e() of more than 20");
   // Use exp(x) = exp(x / 2)²: halve x until it is small, sum the series, then square the sum once for each halving.
   const magnitude = x < 0n ? -x : x;
   let halvings = 0n;
@@ -71,21 +73,12 @@ const logarithm: Series = function* (x, unit) {
     yield;
   }
   const part = ((reduced - unit) * unit) / (reduced + unit);
-  return (yield* oddSum(part, (part * part) / unit, unit)) << doublings;
+  const result = (yield* oddSum(part, (part * part) / unit, unit)) << doublings;
+  // The real result is slightly too small, which shows if the exact one goes on with zeros.
+  const guardDigits = (result < 0n ? -result : result) % 10n ** BigInt(GUARD_DIGITS);
+  if (result !== 0n && guardDigits < 10n ** BigInt(GUARD_DIGITS - 3)) refuse("the last digit of this logarithm");
+  return result;
 };
-
-/** Builds the Taylor series for sine or cosine, which differ only in their first term and divisors. */
-const sineOrCosine = (name: "sine" | "cosine"): Series =>
-  function* (x, unit) {
-    const isSine = name === "sine";
-    // Reduce modulo 2π, which is 8·atan(1).
-    const reduced = x % (8n * (yield* arctangent(unit, unit)));
-    const square = (-reduced * reduced) / unit;
-    return yield* sumSeries(
-      isSine ? reduced : unit,
-      (term, i) => (term * square) / unit / (2n * i * (2n * i + (isSine ? 1n : -1n))),
-    );
-  };
 
 const withGuardDigits = (series: Series) =>
   function* (value: Decimal, scale: number): Pausable<Decimal> {
@@ -102,7 +95,5 @@ export const MATH_LIBRARY: Readonly<Record<string, (value: Decimal, scale: numbe
     if (value.digits > 0n) return yield* withGuardDigits(logarithm)(value, scale);
     return rescale(fromInteger(1n - rescale(fromInteger(1), scale).digits), scale);
   },
-  s: withGuardDigits(sineOrCosine("sine")),
-  c: withGuardDigits(sineOrCosine("cosine")),
   a: withGuardDigits(arctangent),
 };

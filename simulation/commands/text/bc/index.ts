@@ -5,7 +5,7 @@ import { runPausable } from "../../../kernel/scheduling/turns.js";
 import { withErrorExitCode } from "../../../lib/command-line/complain.js";
 import { CommandError, readOptions, refuse } from "../../../lib/command-line/options.js";
 import { requireInput, toBytes } from "../../../lib/io/bytes.js";
-import { readAll } from "../../../lib/io/streams.js";
+import { readAll, readLine } from "../../../lib/io/streams.js";
 import { ENTRY_OVERHEAD } from "../../../lib/process/memory.js";
 import { COMPARISON_OPERATORS } from "../order.js";
 import { MATH_LIBRARY } from "./functions.js";
@@ -200,12 +200,14 @@ class Bc {
   }
 
   private *callBuiltin(name: string, [first = ZERO]: readonly Decimal[], scale: number): Pausable<Decimal> {
+    // GNU returns the root of 1 without decimal places.
+    if (name === "sqrt" && isGnu(this.process.files) && compare(first, fromInteger(1)) === 0) return fromInteger(1);
     if (name === "sqrt") return yield* squareRoot(first, scale);
     if (name === "length" && !isTrue(first) && first.scale > 1) refuse("the length of a zero with decimal places");
     if (name === "length") return fromInteger(String(first.digits).replace("-", "").length);
     if (name === "scale") return fromInteger(first.scale);
     if (this.hasLibrary && Object.hasOwn(MATH_LIBRARY, name)) return yield* MATH_LIBRARY[name](first, scale);
-    if (name === "read" || (this.hasLibrary && name === "j")) refuse(`the function ${name}`);
+    if (name === "read" || (this.hasLibrary && ["c", "j", "s"].includes(name))) refuse(`the function ${name}`);
     throw new CommandError("undefined function");
   }
 
@@ -227,6 +229,9 @@ class Bc {
   }
 }
 
+/** Matches a line whose statement may go on in the next one. */
+const MAY_CONTINUE = /[{"\\]|\/\*|\b(?:define|for|if|while)\b/;
+
 export const bc: Program = withErrorExitCode(1, async (process) => {
   const options = readOptions(process.args, "q,quiet l,mathlib swi");
   const interpreter = new Bc(process, options.has("l"));
@@ -235,6 +240,12 @@ export const bc: Program = withErrorExitCode(1, async (process) => {
     const hasQuit = await interpreter.run(source.toString("latin1"));
     if (hasQuit) return 0;
   }
-  await interpreter.run((await readAll(process, process.stdin)).toString("latin1"));
+  for (let line = await readLine(process, process.stdin); line; line = await readLine(process, process.stdin)) {
+    const source = line.toString("latin1");
+    // Only the parser knows where such a statement ends, so it gets the rest of the input at once.
+    const rest = MAY_CONTINUE.test(source) ? (await readAll(process, process.stdin)).toString("latin1") : "";
+    const hasQuit = await interpreter.run(source + rest);
+    if (hasQuit) break;
+  }
   return 0;
 });

@@ -207,10 +207,14 @@ export class BcParser extends TokenScanner {
   }
 
   private parseUnaryOrPower(): BcExpression {
-    const operator = this.accept("-", "!");
-    if (operator) return { kind: "unary", operator, operand: this.parseUnaryOrPower() };
-    const left = this.parseIncrement();
+    if (this.accept("!")) return { kind: "unary", operator: "!", operand: this.parseUnaryOrPower() };
+    const left = this.parseSigned();
     return this.accept("^") ? { kind: "binary", operator: "^", left, right: this.parseUnaryOrPower() } : left;
+  }
+
+  /** A sign binds more tightly than `^`, so `-2^2` is 4. */
+  private parseSigned(): BcExpression {
+    return this.accept("-") ? { kind: "unary", operator: "-", operand: this.parseSigned() } : this.parseIncrement();
   }
 
   private parseIncrement(): BcExpression {

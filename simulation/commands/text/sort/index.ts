@@ -1,3 +1,4 @@
+import { isApplet } from "../../../lib/command-line/applets.js";
 import { isYieldDue } from "../../../../api/machinery/work.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process, Program } from "../../../kernel/program.js";
@@ -37,14 +38,14 @@ class SortableLines {
   private readonly isStable: boolean;
   private readonly isReversed: boolean;
 
-  constructor(options: CommandOptions) {
+  constructor(options: CommandOptions, isBusybox: boolean) {
     const flags = [..."ngMVhbdfir"].filter(options.has).join("");
     const keys = options.values("k").map(readKey);
     const separator = options.has("t") ? toBinaryString(options.value("t") as string).replace("\\0", "\0") : undefined;
     if (separator !== undefined && separator.length !== 1) throw new UsageError("bad -t parameter");
 
     this.separator = separator;
-    this.isStable = options.has("s") || options.has("u");
+    this.isStable = options.has("s") || (options.has("u") && !isBusybox);
     this.isReversed = options.has("r");
     this.columns =
       keys.length > 0 ? keys.map((key) => this.createColumn(key.flags || flags, key)) : [this.createColumn(flags)];
@@ -130,7 +131,7 @@ async function writeSorted(
 
 export const sort: Program = withErrorExitCode(2, async (process) => {
   const options = readOptions(process.args, OPTIONS);
-  const sortable = new SortableLines(options);
+  const sortable = new SortableLines(options, isApplet(process));
   const terminator = options.has("z") ? "\0" : "\n";
   const code = await eachFile(process, options.operands, async (input) => {
     const { lines: added } = await readLines(process, input, terminator);

@@ -1,3 +1,4 @@
+import { isApplet } from "../../../lib/command-line/applets.js";
 import { resultOrError } from "../../../../api/machinery/unless-throws.js";
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../kernel/program.js";
@@ -12,6 +13,8 @@ import { readConfirmation } from "../../files/confirm.js";
 import { MAX_COMMAND_LENGTH, splitAtDelimiter, splitWords, type XargsWord } from "./split.js";
 
 const EXIT_CODES = { commandFailed: 123, commandAborted: 124, commandKilled: 125, cannotRun: 126, notFound: 127 };
+
+const MAX_SIGNAL = 64;
 
 /** Thrown to make xargs print a message and exit with `code`. */
 class XargsExit extends Error {
@@ -39,7 +42,7 @@ class Xargs {
     if (options.has("p") && !(await readConfirmation(process, openInput(process, "/dev/tty")))) return;
 
     const descriptors = new Map(process.descriptors);
-    if (!options.has("a")) descriptors.set(0, DEV_NULL);
+    if (!options.has("a") || isApplet(process)) descriptors.set(0, DEV_NULL);
     const exited = resultOrError(SystemError, () => process.run({ args, descriptors }).exited);
     if (exited instanceof SystemError) {
       const code = exited.code === "ENOENT" ? EXIT_CODES.notFound : EXIT_CODES.cannotRun;
@@ -68,7 +71,8 @@ class Xargs {
 
   private checkExitCode(name: string, code: number): void {
     if (code === 255) throw new XargsExit(EXIT_CODES.commandAborted, `${name}: exited with status 255; aborting`);
-    if (code > 128) throw new XargsExit(EXIT_CODES.commandKilled, `${name}: killed by signal ${code - 128}`);
+    if (code > 128 && code <= 128 + MAX_SIGNAL)
+      throw new XargsExit(EXIT_CODES.commandKilled, `${name}: killed by signal ${code - 128}`);
     if (code !== 0) this.code = EXIT_CODES.commandFailed;
   }
 }
