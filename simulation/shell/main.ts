@@ -49,6 +49,7 @@ async function runShell(shell: Shell): Promise<number> {
   const { nextIndex, extraFlags: flags } = setOptions(shell, args, 1, "cilsh");
   const operands = args.slice(args[nextIndex] === "--" || args[nextIndex] === "-" ? nextIndex + 1 : nextIndex);
   initializeVariables(shell);
+  shell.lastArgument = process.args[0];
   shell.ignoredAtStart = process.ignoredSignals();
   if (shell.isBash) await importFunctions(shell);
   const inheritedOptions = shell.isBash ? process.env.get("SHELLOPTS")?.split(":") : undefined;

@@ -26,6 +26,9 @@ const EXITS_WITH_2 = new Set(["egrep", "fgrep", "grep", "sort"]);
 const hasSkippedPackages = ({ files }: Process): boolean =>
   runUnobserved(files, () => files.kind(INCOMPLETE_MARKER)) !== undefined;
 
+export const isAlpine = ({ files }: Process): boolean =>
+  runUnobserved(files, () => files.kind("/etc/alpine-release")) !== undefined;
+
 /** Whether the running command is BusyBox's. Only the images busybox and alpine are known to have no other version. */
 export function isApplet(process: Process): boolean {
   const { files } = process;
@@ -75,9 +78,8 @@ function* listOptions(args: readonly string[], spec: string): Generator<AppletOp
 }
 
 /** The message comes from the C library, which is musl in Alpine. */
-function describeInvalidOption({ files }: Process, { name, longWord }: AppletOption): string {
-  const isMusl = runUnobserved(files, () => files.kind("/etc/alpine-release")) !== undefined;
-  if (isMusl) return `unrecognized option: ${longWord?.slice(2) ?? name}`;
+function describeInvalidOption(process: Process, { name, longWord }: AppletOption): string {
+  if (isAlpine(process)) return `unrecognized option: ${longWord?.slice(2) ?? name}`;
   return longWord ? `unrecognized option '${longWord}'` : `invalid option -- '${name}'`;
 }
 

@@ -1,5 +1,6 @@
 /** Control-flow builtins: `exit`, `return`, `break`, `continue`, `eval`, `source`, `trap` and `times`. */
 
+import { isApplet, isAlpine } from "../../lib/command-line/applets.js";
 import { singleQuote } from "../../../api/machinery/single-quote.js";
 import { parseSignal, SIGNALS, type Signal } from "../../../containers/contract/index.js";
 import { SystemError } from "../../errors.js";
@@ -79,10 +80,11 @@ export function findFileInPath(shell: Shell, name: string): string | undefined {
   return folders.map((folder) => `${folder || "."}/${name}`).find((path) => shell.process.files.kind(path) === "file");
 }
 
-/** Reads a file for `source`, from PATH or, except in dash, the working directory. Bash only reports a failure. */
+/** Reads a file for `source`, from PATH or, in bash and Alpine's ash, the working directory. Bash only reports a failure. */
 async function readSourceFile(shell: Shell, name: string, path: string): Promise<string | undefined> {
   try {
-    if (shell.isDash && !path.includes("/")) throw new SystemError("ENOENT");
+    const isPlainAsh = shell.dialect === "ash" && isApplet(shell.process) && !isAlpine(shell.process);
+    if ((shell.isDash || isPlainAsh) && !path.includes("/")) throw new SystemError("ENOENT");
     return decode(await readAll(shell.process, openInput(shell.process, path)));
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;

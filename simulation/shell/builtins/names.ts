@@ -20,9 +20,11 @@ interface CommandMeaning {
 }
 
 function lookUpCommand(shell: Shell, name: string): CommandMeaning | undefined {
-  const alias = shell.aliases.get(name);
+  const isKeyword = isReservedWord(name, shell.isDash);
+  const usesAliases = shell.isBash ? shell.isInInteractiveSession || shell.shoptOptions.has("expand_aliases") : !isKeyword;
+  const alias = usesAliases ? shell.aliases.get(name) : undefined;
   if (alias !== undefined) return { kind: "alias", text: alias };
-  if (isReservedWord(name, shell.isDash)) return { kind: "keyword", text: name };
+  if (isKeyword) return { kind: "keyword", text: name };
   if (shell.functions.has(name)) return { kind: "function", text: name };
   if (findBuiltin(shell.dialect, name)) return { kind: "builtin", text: name };
   return lookUpFile(shell, name);
@@ -53,6 +55,8 @@ const notFoundStatus = (shell: Shell): number => (shell.isBash ? 1 : 127);
 export const type: ShellBuiltin = async (shell, args) => {
   const option = args.find((arg) => /^-(?![tpP]$)/.test(arg) && arg !== "--");
   if (option) throw unsimulatedError(`option ${option}`);
+  // Ash answers any option as `command -v` does.
+  if (shell.dialect === "ash" && /^-[tpP]$/.test(args[1] ?? "")) return printResolvedNames(shell, args.slice(2));
   const printsKindOnly = args.includes("-t");
   const printsPathOnly = args.includes("-p") || args.includes("-P");
   const formatMeaning = (name: string, meaning: CommandMeaning): string => {
@@ -94,6 +98,9 @@ async function printResolvedNames(shell: Shell, operands: readonly string[]): Pr
  */
 export const command: ShellBuiltin = async (shell, args) => {
   const [option] = args.slice(1);
+  const hasRelativePath = (name: string): boolean => lookUpFile(shell, name)?.text.startsWith("/") === false;
+  if (option === "-V" && shell.isBash && args.slice(2).some(hasRelativePath))
+    throw unsimulatedError("-V for a relative path");
   if (option === "-V") return type(shell, ["type", ...args.slice(2)]);
   if (option === "-v") return printResolvedNames(shell, args.slice(2));
 

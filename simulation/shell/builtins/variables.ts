@@ -69,11 +69,20 @@ const exportFunctions = (shell: Shell, names: readonly string[]): Promise<number
     return shell.variables.export(`BASH_FUNC_${name}%%`);
   });
 
+/** Programs would get the outer value in bash, and a later local one in ash. */
+function refuseHidingLocal({ variables }: Shell, name: string): void {
+  if (variables.hidesExport(name)) throw unsimulatedError(`removing the local ${name}, which hides an exported one,`);
+}
+
 export const exportBuiltin: ShellBuiltin = async (shell, args) => {
   const { letters, words } = splitFlags(args);
   if (letters.includes("f") && shell.isBash) return exportFunctions(shell, words);
   if (words.length === 0) return printVariables(shell, "export", (variable) => variable.isExported);
-  for (const word of words) shell.variables.export(applyAssignment(shell, word), !letters.includes("n"));
+  for (const word of words) {
+    const name = applyAssignment(shell, word);
+    if (letters.includes("n") && shell.isBash) refuseHidingLocal(shell, name);
+    shell.variables.export(name, !letters.includes("n"));
+  }
   updateExportedOptions(shell);
   return 0;
 };
@@ -83,6 +92,7 @@ export const readonly: ShellBuiltin = async (shell, args) => {
   if (words.length === 0) return printVariables(shell, "readonly", (variable) => variable.isReadOnly);
   for (const word of words) {
     const name = applyAssignment(shell, word);
+    if (name === "SECONDS" && shell.isBash) throw unsimulatedError("a read-only SECONDS");
     const variable = shell.variables.find(name) ?? shell.variables.getWritable(name);
     if (letters.includes("A")) setAttribute(variable, "A", true);
     variable.isReadOnly = true;
@@ -113,6 +123,7 @@ function unsetElement(shell: Shell, name: string, index: string): void {
 function unsetName(shell: Shell, name: string, letters: string): void {
   if (!letters.includes("f") && !shell.isBash) requireVariableName(name);
   const isFunction = letters.includes("f") || (shell.isBash && !shell.variables.find(name) && !letters.includes("v"));
+  if (!isFunction && !shell.isDash) refuseHidingLocal(shell, name);
   if (isFunction) shell.functions.delete(name);
   else shell.variables.unset(name, shell.isBash);
 }
@@ -167,7 +178,9 @@ function declareVariable(shell: Shell, command: string, word: string, flags: str
   const hasFlag = (letter: string): boolean => flags.includes(letter);
   // `-x` turns an attribute on, and `+x` turns it off.
   const isOn = (letter: string): boolean => /-\w*$/.test(flags.slice(0, flags.lastIndexOf(letter)));
-  const { name, value } = parseAssignment(word);
+  const { name, value, isAppend } = parseAssignment(word);
+  if (isAppend && !shell.isBash) requireVariableName(`${name}+`);
+  if (name === "RANDOM" && shell.dialect === "ash") throw unsimulatedError("a local RANDOM");
   if (shell.functionDepth > 0 && !hasFlag("g"))
     shell.variables.makeLocal(name, command === "local" && value === undefined && shell.isDash);
   if (value?.startsWith("(") && (hasFlag("a") || hasFlag("A"))) throw unsimulatedError("an array in quotes");

@@ -17,6 +17,8 @@ export interface ArrayIndex {
 export interface ArithmeticContext {
   /** Dash has no `++`, `**` or comma, and does not evaluate variables as expressions. */
   readonly isDash: boolean;
+  /** Ash evaluates even the operands that `&&`, `||` and, in some versions, `?:` should skip. */
+  readonly isAsh: boolean;
   get(name: string, index?: ArrayIndex): string | undefined;
   set(name: string, value: string, index?: ArrayIndex): void;
 }
@@ -47,6 +49,8 @@ const TOKEN =
   /\s*(?:(\d+#[\w@]*|0[xX][0-9a-fA-F]+|\d+)|([A-Za-z_]\w*)|(<<=|>>=|\*\*|(?<=(?:[A-Za-z_]\w*|\])\s*)(?:\+\+|--)|(?:\+\+|--)(?=\s*[A-Za-z_])|&&|\|\||[-+*/%&^|<>=!]=|<<|>>|[-+*/%&^|<>=!~?:,()[\]]))/y;
 /** Matches `=`, and compound operators such as `+=` and `<<=`. */
 const ASSIGNMENT_OPERATOR = /^(?:[-+*/%&^|]|<<|>>)?=$/;
+/** Matches an assignment in an operand that may be skipped. */
+const CONDITIONAL_ASSIGNMENT = /^[^&|?]*(?:&&|\|\||\?).*(?:\+\+|--|[^=!<>]=(?!=))/s;
 const DIGIT_NINE = "9".charCodeAt(0);
 /** The limit for nested parentheses and operators in one expression. */
 const MAX_DEPTH = 100;
@@ -359,6 +363,7 @@ function compile(text: string, isDash: boolean, lookupDepth: number): Arithmetic
 }
 
 function evaluateExpression(text: string, context: ArithmeticContext, lookupDepth: number): bigint {
+  if (context.isAsh && CONDITIONAL_ASSIGNMENT.test(text)) throw unsimulatedError("a conditional assignment in ash");
   try {
     const expression = compile(text, context.isDash, lookupDepth);
     return expression(context);

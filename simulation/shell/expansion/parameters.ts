@@ -137,6 +137,8 @@ function* sliceValue(shell: Shell, parameter: Parameter, value: ParameterValue):
   const from = Number(word ? yield* expandToNumber(shell, word) : 0n);
   const length = second ? Number(yield* expandToNumber(shell, second)) : undefined;
   if (value === undefined) return undefined;
+  if (!shell.isBash && (parameter.name === "@" || parameter.name === "*"))
+    throw unsimulatedError("ash's substring of all arguments");
   // `${@:0}` begins with the script's name.
   const all: string | readonly string[] =
     parameter.name === "@" || parameter.name === "*" ? [shell.name, ...(value as readonly string[])] : value;

@@ -99,6 +99,7 @@ export function* expandToNumber(shell: Shell, word: ShellWord): Steps<bigint> {
  */
 export const arithmeticContext = (shell: Shell): ArithmeticContext => ({
   isDash: shell.isDash,
+  isAsh: shell.dialect === "ash",
   get(name, index) {
     const value = index ? elementOf(shell, name, toKey(shell, name, index)) : shell.get(name);
     if (value === undefined) shell.process.trace?.onVariableMissing(name);

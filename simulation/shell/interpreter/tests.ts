@@ -5,7 +5,7 @@ import { fromBytes, toBytes } from "../../lib/io/bytes.js";
 import { Regex, RegexError } from "../../lib/regex/index.js";
 import { decode, encode } from "../../lib/text/encoding.js";
 import { memoizeRecent } from "../../lib/text/memoize.js";
-import { FATAL_STATUS, ShellError } from "../errors.js";
+import { FATAL_STATUS, ShellError, unsimulatedError } from "../errors.js";
 import { matchesPattern, withShellWorkLimit, yieldIfDue } from "../expansion/extglob.js";
 import { elementOf } from "../expansion/parameters.js";
 import { expandTilde, expandToNumber, expandToPattern, expandToString, resolveSubscript } from "../expansion/words.js";
@@ -29,6 +29,19 @@ export function variableHasValue(shell: Shell, text: string): boolean {
   return elementOf(shell, name, resolveSubscript(shell, name, key)) !== undefined;
 }
 
+/** With these, a missing operand leads to the same branch as an empty one. */
+const TOLERANT_OPERATORS = new Set(["-z", "=", "==", "=~"]);
+
+/** In ash, `[[` is an ordinary command, so an unquoted value may become several words, or none. */
+function* expandOperand(shell: Shell, word: ShellWord, operator: string): Steps<string> {
+  const text = yield* expandToString(shell, word);
+  const isUnquoted = word.parts.every((part) => part.kind === "parameter" || part.kind === "output");
+  const isSplit = text === "" ? !TOLERANT_OPERATORS.has(operator) : /\S\s+\S/.test(text) && operator !== "-z";
+  if (shell.dialect === "ash" && isUnquoted && isSplit)
+    throw unsimulatedError("what ash makes of an unquoted value that is not one word in [[ ]]");
+  return text;
+}
+
 /** Undefined stands for an invalid regular expression, which is false with the status 2. */
 type TestResult = boolean | undefined;
 
@@ -41,7 +54,7 @@ export function* evaluateTest(shell: Shell, test: TestExpression): Steps<TestRes
     case "or":
       return (yield* evaluateTest(shell, test.left)) || (yield* evaluateTest(shell, test.right));
     case "unary": {
-      const text = yield* expandToString(shell, test.word);
+      const text = yield* expandOperand(shell, test.word, test.operator);
       if (test.operator === "-v") return variableHasValue(shell, text);
       if (test.operator === "-o") return isOptionOn(shell, text);
       return lookUpOperator(UNARY_TESTS, test.operator)(shell.process, text);
@@ -54,7 +67,9 @@ export function* evaluateTest(shell: Shell, test: TestExpression): Steps<TestRes
 function* evaluateComparison(shell: Shell, operator: string, left: ShellWord, right: ShellWord): Steps<TestResult> {
   if (Object.hasOwn(NUMBER_COMPARISONS, operator))
     return NUMBER_COMPARISONS[operator](yield* expandToNumber(shell, left), yield* expandToNumber(shell, right));
-  const text = yield* expandToString(shell, left);
+  if (shell.dialect === "ash" && (operator === "<" || operator === ">"))
+    throw unsimulatedError(`the redirection that ash makes of ${operator} in [[ ]]`);
+  const text = yield* expandOperand(shell, left, operator);
   if (operator === "=~") return yield* matchesRegex(shell, text, right);
   if (operator === "=" || operator === "==" || operator === "!=") {
     const isMatch = yield* matchesPattern(shell, yield* expandToPattern(shell, right), text, true);

@@ -234,6 +234,13 @@ export class ShellVariables {
     return this.scopes.at(-1)?.has(name) === true;
   }
 
+  /** Whether the running function has a local variable in place of an exported one. */
+  hidesExport(name: string): boolean {
+    const scope = this.scopes.at(-1);
+    const isFromCall = this.scopes.some((outer) => outer.has(TEMPORARY) && outer.has(name));
+    return !isFromCall && scope?.get(name)?.isExported === true;
+  }
+
   popScope(): void {
     for (const [name, shadowed] of this.scopes.pop() ?? []) {
       if (shadowed?.isExported || this.byName.get(name)?.isExported) this.cachedEnvironment = undefined;

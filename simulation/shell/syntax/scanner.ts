@@ -319,7 +319,7 @@ export abstract class ShellScanner {
     this.position += 3;
     const expression = this.readArithmeticWord("))");
     if (expression) return { kind: "number", expression };
-    if (this.isDash) throw this.syntaxError("Missing '))'");
+    if (!this.isBash) throw this.syntaxError(this.isDash ? "Missing '))'" : "missing '))'");
     this.position = position;
     this.line = line;
     return undefined;

@@ -38,7 +38,7 @@ const BASH_CONTROL_OPERATORS = /&&|\|\||\|&|;;&|;;|;&|[;&|()]/y;
 /** An optional file descriptor, then the operator. */
 const REDIRECTIONS: Readonly<Record<Dialect, RegExp>> = {
   dash: /(\d)?(<<-|<<|<&|<>|<|>>|>&|>\||>)/y,
-  ash: /(\d+)?(<<-|<<|<&|<>|<|>>|>&|>\||>|&>>?)/y,
+  ash: /(\d+)?(<<-|<<|<&|<>|<|>>|>&|>\||>|&>)/y,
   // The second group is a `{variable}`, and the fourth `&>` or `&>>`.
   bash: /(?:(\d+)|\{([A-Za-z_]\w*)\})?(<<<|<<-|<<|<&|<>|<|>>|>&|>\||>)|(&>>?)/y,
 };
@@ -256,6 +256,7 @@ export abstract class ShellLexer extends ShellScanner {
   private readHereDocText(delimiter: string, { stripsTabs = false, isQuoted = false }): string {
     const text = new TextBuilder();
     let isContinued = false;
+    let joined = "";
     while (this.position < this.text.length) {
       const newlineIndex = this.text.indexOf("\n", this.position);
       let line = this.text.slice(this.position, newlineIndex < 0 ? this.text.length : newlineIndex);
@@ -263,6 +264,9 @@ export abstract class ShellLexer extends ShellScanner {
       this.line++;
       if (stripsTabs && !isContinued) line = line.replace(/^\t+/, "");
       if (line === delimiter && !isContinued) return text.toString();
+      // Bash joins continued lines before it looks for the delimiter.
+      joined = isContinued ? joined.slice(0, -1) + line : line;
+      if (this.isBash && joined === delimiter) throw this.unsimulatedError("a line break in the end of a here-document");
       isContinued = !isQuoted && endsInEscape(line);
       text.add(newlineIndex < 0 ? line : `${line}\n`);
     }

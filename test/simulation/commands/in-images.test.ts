@@ -86,6 +86,16 @@ describe("file commands", () => {
   ]);
 });
 
+describe("shells", () => {
+  itPrints([
+    ["keep the previous $_ in a function", DEBIAN, "bash -c ': old; f() { echo $_; }; f new'", "old\n"],
+    ["ignore an alias that is not expanded", DEBIAN, "bash -c 'alias ls=x; command -v ls'", "/usr/bin/ls\n"],
+    ["answer type -p like command -v", BUSYBOX, "type -p cd", "cd\n"],
+    ["source no file from the working directory", BUSYBOX, "echo 'echo ran' > a; (. a); echo $?", "2\n"],
+    ["reject &>>", BUSYBOX, "sh -c 'echo a &>> log'; echo $?", "2\n"],
+  ]);
+});
+
 describe("a rare form of a command", () => {
   it.each([
     [DEBIAN, "TZ=Asia/Kathmandu date"],
@@ -105,6 +115,11 @@ describe("a rare form of a command", () => {
     [DEBIAN, "mkfifo pipe; tar cf t pipe"],
     [DEBIAN, "printf '\\3757zXZ\\0' | tar t"],
     [DEBIAN, "apt-get install file; printf 'GIF87a\\1' > a; file a"],
+    [DEBIAN, "bash -c 'export A=1; f() { local A; unset A; }; f'"],
+    [BUSYBOX, "set -- a b c; echo ${@:2}"],
+    [BUSYBOX, "empty=; [[ -n $empty ]]"],
+    [BUSYBOX, "[[ a < b ]]"],
+    [BUSYBOX, "echo $((0 && n++))"],
     [BUSYBOX, "date +%s%N"],
     [BUSYBOX, "find /etc -size +1M"],
     [BUSYBOX, "find /etc -newermt 2020-01-01"],
