@@ -1,5 +1,5 @@
-import { withAppletOptions } from "../lib/command-line/applets.js";
 import type { Program } from "../kernel/program.js";
+import { withAppletOptions } from "../lib/command-line/applets.js";
 import { withErrorReporting } from "../lib/command-line/complain.js";
 import { SHELL_PROGRAMS } from "../shell/index.js";
 import { busybox } from "./busybox.js";

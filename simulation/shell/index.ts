@@ -1,8 +1,8 @@
 /** The shells, and standalone versions of commands such as `echo` and `test`. */
 import { isGnu } from "../files/users.js";
-import { refuse } from "../lib/command-line/options.js";
 import type { Process, Program } from "../kernel/program.js";
 import { commandName, printingProgram, withErrorReporting } from "../lib/command-line/complain.js";
+import { refuse } from "../lib/command-line/options.js";
 import { writeAndReturn } from "../lib/io/write.js";
 import { formatEcho } from "./builtins/echo.js";
 import { printf } from "./builtins/printf.js";

@@ -1,15 +1,15 @@
 /** Copies and removes whole trees of files. */
 
-import { isApplet } from "../../lib/command-line/applets.js";
-import { fileTypeOf } from "../../lib/text/modes.js";
 import { isWithin } from "../../../api/machinery/paths.js";
 import { SystemError, tryCall, unlessFailsWith, WriteError } from "../../errors.js";
 import { mayChangeOwners } from "../../files/capabilities.js";
 import type { Handle, ProcessFiles } from "../../files/files.js";
 import type { Stat } from "../../files/node.js";
 import type { Process } from "../../kernel/program.js";
+import { isApplet } from "../../lib/command-line/applets.js";
 import { printErrorAndReturn, reportWriteError, tryOrReport } from "../../lib/command-line/complain.js";
 import { refuse } from "../../lib/command-line/options.js";
+import { fileTypeOf } from "../../lib/text/modes.js";
 import { type FolderVisit, visitFolder } from "./loops.js";
 
 const CHUNK_BYTES = 262_144;

@@ -1,8 +1,8 @@
-import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { SystemError, WriteError } from "../../errors.js";
 import type { Stat } from "../../files/node.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { forEachOperand, reportWriteError } from "../../lib/command-line/complain.js";
 import { parseCount } from "../../lib/command-line/numbers.js";
 import { readOptions, refuse, UsageError } from "../../lib/command-line/options.js";

@@ -1,7 +1,7 @@
 import { tryCall, unlessFailsWith } from "../../errors.js";
-import { refuse } from "../../lib/command-line/options.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { printError, tryOrReport } from "../../lib/command-line/complain.js";
+import { refuse } from "../../lib/command-line/options.js";
 import { withRegexLimit } from "../../lib/regex/index.js";
 import { join } from "./copying.js";
 import { type FindPredicate, type FindWalk, readExpression } from "./find/expression.js";
@@ -22,8 +22,10 @@ async function visit(context: VisitContext, path: string, depth: number, parent?
   const { process, walk, predicate, startPath, followLinks, excluded } = context;
   const { files } = process;
   await process.turn();
-  const stat = await tryOrReport(process, path, () =>
-    (followLinks && unlessFailsWith("ENOENT", () => files.stat(path))) || files.lstat(path),
+  const stat = await tryOrReport(
+    process,
+    path,
+    () => (followLinks && unlessFailsWith("ENOENT", () => files.stat(path))) || files.lstat(path),
   );
   if (!stat) {
     walk.exitCode = 1;

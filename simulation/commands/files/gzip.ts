@@ -1,7 +1,7 @@
-import { isApplet } from "../../lib/command-line/applets.js";
 import { createGunzip, createGzip } from "node:zlib";
 import { SystemError, WriteError } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
+import { isApplet } from "../../lib/command-line/applets.js";
 import { printErrorAndReturn } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
 import { openInput, openOutputFile, readChunks } from "../../lib/io/streams.js";

@@ -1,7 +1,7 @@
-import { refuseInApplet } from "../../lib/command-line/applets.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { lookUpId, readGroups, readUsers } from "../../files/users.js";
 import type { Program } from "../../kernel/program.js";
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { forEachOperand } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
 import { applyModeSpec } from "../../lib/text/modes.js";

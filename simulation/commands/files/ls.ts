@@ -1,11 +1,10 @@
 /** `ls`, with the output format of GNU coreutils or of busybox, depending on the image. */
 
-import { refuseInApplet } from "../../lib/command-line/applets.js";
-import { findTimeZone } from "../../lib/text/time-zones.js";
 import { compareValues } from "../../../api/machinery/compare.js";
 import type { Stat } from "../../files/node.js";
 import { isGnu, lookUpName, readGroups, readUsers } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { forEachOperand, printError } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions, refuse } from "../../lib/command-line/options.js";
 import { textWidth } from "../../lib/terminal/width.js";
@@ -13,6 +12,7 @@ import { formatColumns } from "../../lib/text/columns.js";
 import { strftime } from "../../lib/text/dates.js";
 import { formatMode } from "../../lib/text/modes.js";
 import { formatGnuSize, formatHumanSize, formatRoundedSize, roundUpToBlocks } from "../../lib/text/sizes.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import { join } from "./copying.js";
 import { type FolderVisit, visitFolder } from "./loops.js";
 

@@ -2,7 +2,7 @@ import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { printError } from "../../lib/command-line/complain.js";
-import { type CommandOptions, readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
 import { join } from "./copying.js";
 
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";

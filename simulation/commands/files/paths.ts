@@ -1,13 +1,14 @@
 /** Small commands for paths. */
-import { refuseInApplet } from "../../lib/command-line/applets.js";
+
 import { posix } from "node:path";
 import { SystemError, tryCall } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { isGnu } from "../../files/users.js";
 import { resolveExecutablePath } from "../../kernel/find.js";
 import type { Program } from "../../kernel/program.js";
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { forEachOperand, printError, printingProgram } from "../../lib/command-line/complain.js";
-import { type CommandOptions, readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
 import { baseName, join, lstatIfExists, parentOf } from "./copying.js";
 
 /** Removes a suffix, unless it is the whole name. */
@@ -48,7 +49,8 @@ export function realPath(
 ): string {
   if (files.kind(path) || missing === "none") return files.real(path);
 
-  const isDanglingLink = (missing === "any" ? tryCall(() => files.lstat(path)) : lstatIfExists(files, path))?.kind === "link";
+  const isDanglingLink =
+    (missing === "any" ? tryCall(() => files.lstat(path)) : lstatIfExists(files, path))?.kind === "link";
   if (isDanglingLink) {
     if (++links.count > MAX_DANGLING_LINKS) throw new SystemError("ELOOP");
     const target = files.readLink(path);
@@ -86,7 +88,8 @@ export const realpath: Program = async (process) => {
     const absolutePath = realPath(files, path, missing);
     if (options.has("s") && (relativeTo !== undefined || absolutePath !== posix.resolve(files.folder, path)))
       refuse("-s with symbolic links or --relative-to");
-    const shownPath = relativeTo === undefined ? absolutePath : relativePath(realPath(files, relativeTo, missing), absolutePath);
+    const shownPath =
+      relativeTo === undefined ? absolutePath : relativePath(realPath(files, relativeTo, missing), absolutePath);
     await process.stdout.write(shownPath + terminator);
   });
 };

@@ -1,7 +1,7 @@
 /** The `stat` and `file` commands. */
-import { unlessThrows } from "../../../api/machinery/unless-throws.js";
-import { findTimeZone } from "../../lib/text/time-zones.js";
+
 import { isWithin } from "../../../api/machinery/paths.js";
+import { unlessThrows } from "../../../api/machinery/unless-throws.js";
 import type { MountInfo, Stat } from "../../files/node.js";
 import { lookUpName, readGroups, readUsers } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
@@ -11,8 +11,9 @@ import { checkedWidth } from "../../lib/command-line/numbers.js";
 import { CommandError, readOptions, refuse } from "../../lib/command-line/options.js";
 import { decodeSedEscapes } from "../../lib/regex/replace.js";
 import { strftime } from "../../lib/text/dates.js";
-import { formatMode, type FileType, fileTypeOf } from "../../lib/text/modes.js";
+import { type FileType, fileTypeOf, formatMode } from "../../lib/text/modes.js";
 import { roundUpToBlocks } from "../../lib/text/sizes.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
 
 const TYPES: Readonly<Record<FileType, { readonly name: string; readonly bits: number }>> = {
   f: { name: "regular file", bits: 0o100000 },

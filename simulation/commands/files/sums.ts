@@ -1,7 +1,7 @@
-import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { createHash } from "node:crypto";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program, ProgramInput } from "../../kernel/program.js";
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { printError, tryOrReport } from "../../lib/command-line/complain.js";
 import { readOptions } from "../../lib/command-line/options.js";
 import { readTextLines } from "../../lib/io/bytes.js";

@@ -1,11 +1,11 @@
 /** Busybox's web server. It serves the files in a folder, and runs the CGI scripts in that folder's `cgi-bin`. */
 
-import { ANY_ADDRESS } from "../../kernel/network/virtual-network.js";
-import { lookUpHost } from "../../lib/dns/resolver.js";
 import { SystemError, tryCall } from "../../errors.js";
+import { ANY_ADDRESS } from "../../kernel/network/virtual-network.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { pipe } from "../../kernel/streams/pipe.js";
 import { CommandError, readOptions, refuse } from "../../lib/command-line/options.js";
+import { lookUpHost } from "../../lib/dns/resolver.js";
 import { readAll, toProgramInput, toProgramOutput } from "../../lib/io/streams.js";
 import { fileBody } from "../../lib/net/http-body.js";
 import { serveHttp, type WebHandler, type WebRequest, type WebResponse } from "../../lib/net/http-server.js";

@@ -1,11 +1,11 @@
-import { isApplet, refuseInApplet } from "../../lib/command-line/applets.js";
-import { findTimeZone } from "../../lib/text/time-zones.js";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
+import { isApplet, refuseInApplet } from "../../lib/command-line/applets.js";
 import { printingProgram } from "../../lib/command-line/complain.js";
 import { CommandError, type CommandOptions, readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
 import { strftime, UTC } from "../../lib/text/dates.js";
-import { parseDate, parseBusyboxDate } from "../../lib/text/parse-date.js";
+import { parseBusyboxDate, parseDate } from "../../lib/text/parse-date.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
 
 const ISO_FORMATS: Readonly<Record<string, string>> = {
   date: "%Y-%m-%d",

@@ -1,5 +1,5 @@
 /** Commands that describe the simulated machine. */
-import { findTimeZone } from "../../lib/text/time-zones.js";
+
 import { KERNEL_RELEASE } from "../../files/sysctl.js";
 import { lookUpName, readUsers } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
@@ -7,6 +7,7 @@ import { printingProgram } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
 import { strftime } from "../../lib/text/dates.js";
 import { formatHumanSize } from "../../lib/text/sizes.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import { commandOf } from "./ps.js";
 
 const ARCH = "x86_64";

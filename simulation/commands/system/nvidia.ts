@@ -1,11 +1,11 @@
 /** `nvidia-smi`, which the runtime adds to containers that have GPUs. */
 
-import { findTimeZone } from "../../lib/text/time-zones.js";
 import type { ContainerGPU } from "../../../containers/contract/index.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { strftime } from "../../lib/text/dates.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
 
 const VERSION = "570.124.06";
 const BORDER = `+${"-".repeat(89)}+`;

@@ -1,5 +1,5 @@
 /** `watch`: runs a command repeatedly, and shows its latest output. */
-import { findTimeZone } from "../../lib/text/time-zones.js";
+
 import type { WindowSize } from "../../../containers/contract/index.js";
 import { isGnu } from "../../files/users.js";
 import type { Child } from "../../kernel/child.js";
@@ -13,6 +13,7 @@ import { type FullScreen, findTerminal, runFullScreen, type ScreenFrame } from "
 import { prefixWithin, textWidth } from "../../lib/terminal/width.js";
 import { strftime } from "../../lib/text/dates.js";
 import { decode } from "../../lib/text/encoding.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import { renderRow } from "../editors/characters.js";
 
 /** The limit on captured output, which is more than fits on any screen. */

@@ -1,6 +1,6 @@
 import type { Process, Program } from "../../kernel/program.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
-import { type TextFilter, filterInput, BufferedOutput } from "../../lib/io/bytes.js";
+import { BufferedOutput, filterInput, type TextFilter } from "../../lib/io/bytes.js";
 import { eachInput, printFiles } from "../../lib/io/streams.js";
 
 /** `-v`: shows invisible characters as `^A` and `M-x`. */

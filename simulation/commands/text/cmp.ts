@@ -1,4 +1,3 @@
-import { fileTypeOf } from "../../lib/text/modes.js";
 import { tryCall } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program, ProgramInput } from "../../kernel/program.js";
@@ -6,8 +5,9 @@ import { printErrorAndReturn, tryOrReport, withErrorExitCode } from "../../lib/c
 import { parseCount } from "../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
 import { countLines } from "../../lib/io/bytes.js";
-import { openInput, takeBytes, NEWLINE } from "../../lib/io/streams.js";
+import { NEWLINE, openInput, takeBytes } from "../../lib/io/streams.js";
 import { writeAndReturn } from "../../lib/io/write.js";
+import { fileTypeOf } from "../../lib/text/modes.js";
 import { usesUtf8 } from "./scanner.js";
 
 interface CmpFile {

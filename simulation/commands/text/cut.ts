@@ -1,7 +1,15 @@
 import { isGnu } from "../../files/users.js";
-import { type Program, type Process } from "../../kernel/program.js";
-import { type CommandOptions, readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
-import { eachFile, toBinaryString, filterText, type TextFilter, eachLine, toBytes, checkUnfinishedLine } from "../../lib/io/bytes.js";
+import type { Process, Program } from "../../kernel/program.js";
+import { type CommandOptions, readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
+import {
+  checkUnfinishedLine,
+  eachFile,
+  eachLine,
+  filterText,
+  type TextFilter,
+  toBinaryString,
+  toBytes,
+} from "../../lib/io/bytes.js";
 
 /** An inclusive range of positions, which count from 1. */
 type CutRange = readonly [first: number, last: number];

@@ -1,6 +1,6 @@
-import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { compareValues } from "../../../api/machinery/compare.js";
 import type { Program } from "../../kernel/program.js";
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { withErrorExitCode } from "../../lib/command-line/complain.js";
 import { CommandError } from "../../lib/command-line/options.js";
 import { fromBinaryString, toBinaryString } from "../../lib/io/bytes.js";

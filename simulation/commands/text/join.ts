@@ -1,5 +1,5 @@
 import type { Process, Program } from "../../kernel/program.js";
-import { type CommandOptions, readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
 import { BufferedOutput, eachLine, requireInput, toBinaryString } from "../../lib/io/bytes.js";
 import { Allocation, ENTRY_OVERHEAD, STRING_OVERHEAD } from "../../lib/process/memory.js";
 

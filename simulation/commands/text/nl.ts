@@ -1,7 +1,7 @@
-import { refuseInApplet } from "../../lib/command-line/applets.js";
 import type { Program } from "../../kernel/program.js";
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { checkedWidth } from "../../lib/command-line/numbers.js";
-import { readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
+import { readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
 import { mapLines, toBinaryString } from "../../lib/io/bytes.js";
 
 export const nl: Program = async (process) => {

@@ -1,8 +1,15 @@
-import { readChunks, NEWLINE, inputFromChunks } from "../../lib/io/streams.js";
+import type { Process, Program, ProgramInput } from "../../kernel/program.js";
 import { refuseInApplet } from "../../lib/command-line/applets.js";
-import { type Process, type Program, type ProgramInput } from "../../kernel/program.js";
 import { readOptions } from "../../lib/command-line/options.js";
-import { BufferedOutput, requireInput, toBinaryString, filterInput, type TextFilter, fromBytes } from "../../lib/io/bytes.js";
+import {
+  BufferedOutput,
+  filterInput,
+  fromBytes,
+  requireInput,
+  type TextFilter,
+  toBinaryString,
+} from "../../lib/io/bytes.js";
+import { inputFromChunks, NEWLINE, readChunks } from "../../lib/io/streams.js";
 import { decodeSedEscapes } from "../../lib/regex/replace.js";
 
 /** Splits the value of `-d` into single characters. `\0` means no delimiter. */

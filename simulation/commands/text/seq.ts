@@ -1,5 +1,5 @@
-import { refuseInApplet } from "../../lib/command-line/applets.js";
 import type { Program } from "../../kernel/program.js";
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
 import { BufferedOutput } from "../../lib/io/bytes.js";
 import { formatNumber } from "../../lib/text/format.js";

@@ -1,6 +1,6 @@
 import type { Program } from "../../kernel/program.js";
 import { parseCount } from "../../lib/command-line/numbers.js";
-import { readOptions, UsageError, refuse } from "../../lib/command-line/options.js";
+import { readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
 import { requireInput } from "../../lib/io/bytes.js";
 import { openOutputFile } from "../../lib/io/streams.js";
 import { InputCountdown } from "./countdown.js";

@@ -1,6 +1,6 @@
-import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { WriteError } from "../../errors.js";
 import type { Program, ProgramOutput } from "../../kernel/program.js";
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { forEachOperand, reportWriteError } from "../../lib/command-line/complain.js";
 import { readOptions } from "../../lib/command-line/options.js";
 import { openOutputFile } from "../../lib/io/streams.js";

@@ -1,5 +1,3 @@
-import { usesUtf8 } from "./scanner.js";
-import { fileTypeOf } from "../../lib/text/modes.js";
 import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program, ProgramInput } from "../../kernel/program.js";
@@ -7,6 +5,8 @@ import { printError } from "../../lib/command-line/complain.js";
 import { readOptions, refuse } from "../../lib/command-line/options.js";
 import { countLines } from "../../lib/io/bytes.js";
 import { NEWLINE, openInput, readChunks } from "../../lib/io/streams.js";
+import { fileTypeOf } from "../../lib/text/modes.js";
+import { usesUtf8 } from "./scanner.js";
 
 /** The counts by option letter, in output order: lines, words, characters, bytes and the longest line's width. */
 const COLUMNS = ["l", "w", "m", "c", "L"] as const;

@@ -2,7 +2,7 @@ import { type FolderEntry, file, folder, link } from "../../files/layer.js";
 import { resolveVersion } from "../../servers/versions.js";
 import type { ImageCatalogue } from "../image.js";
 import { ALPINE_APPLETS } from "./applets.js";
-import { createPackageLayer, packageManager, BARE_SYSTEM } from "./packages.js";
+import { BARE_SYSTEM, createPackageLayer, packageManager } from "./packages.js";
 import { type Accounts, createBaseLayer, createProgramLayer, mergeLayers, osReleaseFile } from "./system.js";
 
 const RELEASES = `3.25.1 3.24.4 3.23.8 3.22.8 3.21.5 3.20.8 3.19.9 3.18.12 3.17.10 3.16.9 3.15.11 3.14.10 3.13.12 \

@@ -1,8 +1,8 @@
-import { BARE_SYSTEM } from "./packages.js";
 import { nslookup128 } from "../../commands/network/nslookup.js";
 import { executable, folder } from "../../files/layer.js";
 import type { Image, ImageCatalogue } from "../image.js";
 import { BUSYBOX_APPLETS } from "./applets.js";
+import { BARE_SYSTEM } from "./packages.js";
 import { createBaseLayer, mergeLayers } from "./system.js";
 
 const USERS = [

@@ -3,17 +3,23 @@
  * installing a package links them into PATH.
  */
 
-import { GNU_TOOLS } from "../../lib/command-line/applets.js";
-import { joinLines } from "../../../api/machinery/lines.js";
 import { posix } from "node:path";
+import { joinLines } from "../../../api/machinery/lines.js";
 import { COMMANDS } from "../../commands/index.js";
 import { bindNslookup } from "../../commands/network/dig.js";
 import { openBsdNetcat } from "../../commands/network/netcat.js";
 import { SystemError, tryCall } from "../../errors.js";
-import { executable, type FolderEntry, folder, file, nested } from "../../files/layer.js";
+import { executable, type FolderEntry, file, folder, nested } from "../../files/layer.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { unsimulatedStub } from "../../kernel/stubs.js";
-import { INCOMPLETE_MARKER, PACKAGE_FOLDER, BARE_MARKER, TIME_ZONES_MARKER, listSkippedPackages } from "../../kernel/supervision/real-image.js";
+import {
+  BARE_MARKER,
+  INCOMPLETE_MARKER,
+  listSkippedPackages,
+  PACKAGE_FOLDER,
+  TIME_ZONES_MARKER,
+} from "../../kernel/supervision/real-image.js";
+import { GNU_TOOLS } from "../../lib/command-line/applets.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { formatCommandLine, skipCommand } from "./stand-ins.js";
 

@@ -1,7 +1,7 @@
 import { file } from "../../files/layer.js";
 import type { ImageCatalogue } from "../image.js";
 import { APT, DEBIAN_FOLDERS, DEBIAN_GROUPS, DEBIAN_MISSING_COMMANDS, DEBIAN_USERS } from "./debian.js";
-import { createPackageLayer, BARE_SYSTEM } from "./packages.js";
+import { BARE_SYSTEM, createPackageLayer } from "./packages.js";
 import { UBUNTU_SKEL } from "./skel.js";
 import { createBaseLayer, mergeLayers, osReleaseFile } from "./system.js";
 

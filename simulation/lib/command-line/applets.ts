@@ -10,9 +10,12 @@ import { refuse } from "./options.js";
 
 /** The packages that replace BusyBox's commands with GNU's. */
 export const GNU_TOOLS = {
-  coreutils: `base64 basename cat chgrp chmod chown cksum comm cp cut date dd df dirname du env expand expr fold groups head id
+  coreutils:
+    `base64 basename cat chgrp chmod chown cksum comm cp cut date dd df dirname du env expand expr fold groups head id
     install link ln ls md5sum mkdir mkfifo mktemp mv nl nproc od paste readlink realpath rm rmdir seq sha1sum sha256sum
-    sha512sum shuf sort split stat sync tac tail tee timeout touch tr truncate uname unexpand uniq unlink wc`.split(/\s+/),
+    sha512sum shuf sort split stat sync tac tail tee timeout touch tr truncate uname unexpand uniq unlink wc`.split(
+      /\s+/,
+    ),
   diffutils: ["cmp", "diff"],
   findutils: ["find", "xargs"],
   grep: ["egrep", "fgrep", "grep"],

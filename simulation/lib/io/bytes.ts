@@ -2,11 +2,12 @@
  * Input and output helpers for the text commands. They hold data in binary strings, which have one character per byte
  * as in the C locale, so that all bytes are preserved. File names are normal strings.
  */
-import { refuseInApplet } from "../command-line/applets.js";
+
 import { OutOfMemory } from "../../errors.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../kernel/program.js";
+import { refuseInApplet } from "../command-line/applets.js";
 import { tryOrFail } from "../command-line/complain.js";
-import { type CommandOptions, UsageError, refuse } from "../command-line/options.js";
+import { type CommandOptions, refuse, UsageError } from "../command-line/options.js";
 import { Allocation, STRING_OVERHEAD } from "../process/memory.js";
 import { ChunkBuffer } from "./chunk-buffer.js";
 import { eachInput, NEWLINE, openInput, readChunks, readLine } from "./streams.js";

@@ -119,7 +119,8 @@ export const parseBusyboxDate: DateParser = (text, now, zone) => {
 
 function fromIsoMatch(iso: RegExpExecArray, defaultOffsetMs: number): number | undefined {
   const [, year, month, day, hour = "0", minute = "0", second = "0", explicitZone, relativeDate = ""] = iso;
-  const ms = Date.UTC(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute)) + toMilliseconds(second);
+  const ms =
+    Date.UTC(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute)) + toMilliseconds(second);
   const date = new Date(ms);
   // Reject a date such as 31 February, which `Date` rolls over into the next month.
   if (date.getUTCMonth() !== Number(month) - 1 || date.getUTCDate() !== Number(day)) return undefined;

@@ -1,6 +1,5 @@
 /** Finds a process's time zone. A name such as `Europe/Paris` has a meaning only if the real image has tzdata. */
 import { resultOrError } from "../../../api/machinery/unless-throws.js";
-import { memoizeRecent } from "./memoize.js";
 import { tryCall } from "../../errors.js";
 import { runUnobserved } from "../../files/observer.js";
 import { isGnu } from "../../files/users.js";
@@ -8,6 +7,7 @@ import type { Process } from "../../kernel/program.js";
 import { BARE_MARKER, INCOMPLETE_MARKER, TIME_ZONES_MARKER } from "../../kernel/supervision/real-image.js";
 import { refuse } from "./command-error.js";
 import { type DateZone, parseZoneRule, UTC } from "./dates.js";
+import { memoizeRecent } from "./memoize.js";
 
 /** The standard offset in minutes, the abbreviations of standard and summer time, and the cities that use them. */
 const ABBREVIATIONS: readonly (readonly [offset: number, names: string, cities: string])[] = [

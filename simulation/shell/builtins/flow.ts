@@ -1,10 +1,10 @@
 /** Control-flow builtins: `exit`, `return`, `break`, `continue`, `eval`, `source`, `trap` and `times`. */
 
-import { isApplet, isAlpine } from "../../lib/command-line/applets.js";
 import { singleQuote } from "../../../api/machinery/single-quote.js";
 import { parseSignal, SIGNALS, type Signal } from "../../../containers/contract/index.js";
 import { SystemError } from "../../errors.js";
 import { isUnsimulatedSignal } from "../../kernel/signals.js";
+import { isAlpine, isApplet } from "../../lib/command-line/applets.js";
 import { openInput, readAll } from "../../lib/io/streams.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { decode } from "../../lib/text/encoding.js";

@@ -21,7 +21,9 @@ interface CommandMeaning {
 
 function lookUpCommand(shell: Shell, name: string): CommandMeaning | undefined {
   const isKeyword = isReservedWord(name, shell.isDash);
-  const usesAliases = shell.isBash ? shell.isInInteractiveSession || shell.shoptOptions.has("expand_aliases") : !isKeyword;
+  const usesAliases = shell.isBash
+    ? shell.isInInteractiveSession || shell.shoptOptions.has("expand_aliases")
+    : !isKeyword;
   const alias = usesAliases ? shell.aliases.get(name) : undefined;
   if (alias !== undefined) return { kind: "alias", text: alias };
   if (isKeyword) return { kind: "keyword", text: name };

@@ -1,4 +1,3 @@
-import { findTimeZone } from "../../lib/text/time-zones.js";
 import { isYieldDue, type Pausable } from "../../../api/machinery/work.js";
 import type { Process } from "../../kernel/program.js";
 import { runPausable } from "../../kernel/scheduling/turns.js";
@@ -7,6 +6,7 @@ import { TextBuilder } from "../../lib/io/builder.js";
 import { strftime } from "../../lib/text/dates.js";
 import { decode, encode } from "../../lib/text/encoding.js";
 import { formatNumber, MAX_WIDTH } from "../../lib/text/format.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import { type Dialect, forDialect, type PerDialect } from "../syntax/dialect.js";
 import { expandEscapes, quoteControlCharacters } from "../syntax/escapes.js";
 

@@ -1,6 +1,6 @@
 import { CommandError } from "../../lib/text/command-error.js";
-import { findTimeZone } from "../../lib/text/time-zones.js";
 import { strftime } from "../../lib/text/dates.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import { abbreviateHome, logicalWorkingDir } from "../builtins/folders.js";
 import { expandToString } from "../expansion/words.js";
 import type { Shell } from "../state/shell.js";

@@ -1,4 +1,3 @@
-import { fileTypeOf } from "../../lib/text/modes.js";
 import { SystemError } from "../../errors.js";
 import type { Opening } from "../../files/files.js";
 import { open } from "../../kernel/open.js";
@@ -6,6 +5,7 @@ import { type Descriptor, noop, readableDescriptor, refCounted } from "../../ker
 import { pipe } from "../../kernel/streams/pipe.js";
 import { Allocation } from "../../lib/process/memory.js";
 import { encode } from "../../lib/text/encoding.js";
+import { fileTypeOf } from "../../lib/text/modes.js";
 import { RedirectionError, ShellError, unsimulatedError } from "../errors.js";
 import { expandBraces } from "../expansion/braces.js";
 import { expandToString, expandWords } from "../expansion/words.js";

@@ -5,7 +5,15 @@ import { type Child, waitForChild } from "../../kernel/child.js";
 import { isNotSimulatedError } from "../../kernel/unsimulated.js";
 import { STRING_OVERHEAD } from "../../lib/process/memory.js";
 import { findBuiltin } from "../builtins/index.js";
-import { ExecRequest, FATAL_STATUS, RedirectionError, ShellError, ShellExit, ShellSyntaxError, unsimulatedError } from "../errors.js";
+import {
+  ExecRequest,
+  FATAL_STATUS,
+  RedirectionError,
+  ShellError,
+  ShellExit,
+  ShellSyntaxError,
+  unsimulatedError,
+} from "../errors.js";
 import { evaluateArithmetic } from "../expansion/arithmetic.js";
 import { expandBraces } from "../expansion/braces.js";
 import { yieldIfDue } from "../expansion/extglob.js";
@@ -99,7 +107,8 @@ function findUnsimulatedUse(
   // The variable would end with the scope of these assignments.
   if (hasAssignments && shell.functionDepth > 0 && /\b(?:local|declare|typeset)\b/.test(name === "eval" ? next : name))
     return "an assignment before a declaration";
-  if (shell.isBash && assignments.some((assignment) => assignment.name === "SECONDS")) return "SECONDS before a command";
+  if (shell.isBash && assignments.some((assignment) => assignment.name === "SECONDS"))
+    return "SECONDS before a command";
   if (shell.shoptOptions.has("posix") && SPECIAL_BUILTINS.has(name) && (hasAssignments || shell.functions.has(name)))
     return `the special treatment of ${name} with -o posix`;
   // Dash does not split the assignments of a declaration, even if it learns the command's name only now.

@@ -1,10 +1,10 @@
 /** The operators that `test`, `[` and `[[ … ]]` share. */
 
-import { DEV_NULL } from "../../kernel/streams/descriptor.js";
-import { type FileType, fileTypeOf } from "../../lib/text/modes.js";
 import { tryCall } from "../../errors.js";
 import type { Stat } from "../../files/node.js";
 import type { Process } from "../../kernel/program.js";
+import { DEV_NULL } from "../../kernel/streams/descriptor.js";
+import { type FileType, fileTypeOf } from "../../lib/text/modes.js";
 
 const statOf = ({ files }: Process, path: string): Stat | undefined =>
   files.kind(path) === undefined ? undefined : files.stat(path);

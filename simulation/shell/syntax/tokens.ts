@@ -266,7 +266,8 @@ export abstract class ShellLexer extends ShellScanner {
       if (line === delimiter && !isContinued) return text.toString();
       // Bash joins continued lines before it looks for the delimiter.
       joined = isContinued ? joined.slice(0, -1) + line : line;
-      if (this.isBash && joined === delimiter) throw this.unsimulatedError("a line break in the end of a here-document");
+      if (this.isBash && joined === delimiter)
+        throw this.unsimulatedError("a line break in the end of a here-document");
       isContinued = !isQuoted && endsInEscape(line);
       text.add(newlineIndex < 0 ? line : `${line}\n`);
     }

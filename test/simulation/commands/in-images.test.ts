@@ -23,7 +23,12 @@ describe("time zones", () => {
     ["follows a name with half an hour", DEBIAN, `TZ=:Asia/Kolkata ${show}`, "2024-03-02 01:30 IST\n"],
     ["follows summer time", DEBIAN, `TZ=Australia/Sydney ${show}`, "2024-03-02 07:00 AEDT\n"],
     ["reads a local time", DEBIAN, "TZ=America/New_York date -d '2024-07-01 12:00' +%s", "1719849600\n"],
-    ["follows /etc/localtime", DEBIAN, `ln -s /usr/share/zoneinfo/Asia/Tokyo /etc/localtime; ${show}`, "2024-03-02 05:00 JST\n"],
+    [
+      "follows /etc/localtime",
+      DEBIAN,
+      `ln -s /usr/share/zoneinfo/Asia/Tokyo /etc/localtime; ${show}`,
+      "2024-03-02 05:00 JST\n",
+    ],
     ["applies to other commands", DEBIAN, "touch -d @0 a; TZ=Asia/Tokyo find a -printf %TH", "09"],
     ["stays in UTC without tzdata", ALPINE, `TZ=Asia/Seoul ${show}`, "2024-03-01 20:00 UTC\n"],
     ["stays in UTC without tzdata", "ubuntu:24.04", `TZ=Asia/Seoul ${show}`, "2024-03-01 20:00 Asia\n"],
@@ -35,9 +40,24 @@ describe("pipes and devices", () => {
   const make = "touch plain; mkfifo pipe";
   itPrints([
     ["fail test -f", DEBIAN, `${make}; for f in /dev/null pipe plain; do [ -f $f ] && echo $f; done`, "plain\n"],
-    ["are told apart on standard input", DEBIAN, `${make}; t() { for o in c f p; do [ -$o /dev/stdin ] && echo $o; done; }; t < plain; t < /dev/null; echo | t`, "f\nc\np\n"],
-    ["have their types in find", BUSYBOX, `${make}; find . -type p; find . /dev/zero -type c; find . -empty`, "./pipe\n/dev/zero\n./plain\n"],
-    ["have their types in stat and ls", DEBIAN, `${make}; stat -c %F pipe /dev/null; ls -F`, "fifo\ncharacter special file\npipe|\nplain\n"],
+    [
+      "are told apart on standard input",
+      DEBIAN,
+      `${make}; t() { for o in c f p; do [ -$o /dev/stdin ] && echo $o; done; }; t < plain; t < /dev/null; echo | t`,
+      "f\nc\np\n",
+    ],
+    [
+      "have their types in find",
+      BUSYBOX,
+      `${make}; find . -type p; find . /dev/zero -type c; find . -empty`,
+      "./pipe\n/dev/zero\n./plain\n",
+    ],
+    [
+      "have their types in stat and ls",
+      DEBIAN,
+      `${make}; stat -c %F pipe /dev/null; ls -F`,
+      "fifo\ncharacter special file\npipe|\nplain\n",
+    ],
     ["stay pipes in a recursive copy", DEBIAN, "mkdir a; mkfifo a/pipe; cp -r a b; stat -c %F b/pipe", "fifo\n"],
     ["are skipped by grep -r", DEBIAN, `${make}; grep -rc x .`, "./plain:0\n"],
   ]);
@@ -48,11 +68,26 @@ describe("network commands", () => {
   itPrints([
     ["print a bare address", DEBIAN, `${install}; ifconfig eth0 | awk '$1 == "inet" { print $2 }'`, "10.244.1.2\n"],
     ["print a labelled address", BUSYBOX, `ifconfig eth0 | awk '$1 == "inet" { print $2 }'`, "addr:10.244.1.2\n"],
-    ["name the default route", DEBIAN, `${install}; route | awk 'NR > 2 { print $1, $2 }'`, "default 10.244.1.1\n10.244.1.0 0.0.0.0\n"],
+    [
+      "name the default route",
+      DEBIAN,
+      `${install}; route | awk 'NR > 2 { print $1, $2 }'`,
+      "default 10.244.1.1\n10.244.1.0 0.0.0.0\n",
+    ],
     ["name the default route", BUSYBOX, "route | awk 'NR > 2 { print $1, $2 }'", "default 10.244.1.1\n10.244.1.0 *\n"],
     ["keep numbers with -n", BUSYBOX, "route -n | awk 'NR == 3 { print $1 }'", "0.0.0.0\n"],
-    ["reject a Service's link as a port", BUSYBOX, "httpd -p tcp://10.96.0.7:80 2>&1", "httpd: bad address 'tcp://10.96.0.7:80'\n"],
-    ["reject another machine's address", BUSYBOX, "httpd -p 10.96.0.7:80 2>&1", "httpd: bind: Cannot assign requested address\n"],
+    [
+      "reject a Service's link as a port",
+      BUSYBOX,
+      "httpd -p tcp://10.96.0.7:80 2>&1",
+      "httpd: bad address 'tcp://10.96.0.7:80'\n",
+    ],
+    [
+      "reject another machine's address",
+      BUSYBOX,
+      "httpd -p 10.96.0.7:80 2>&1",
+      "httpd: bind: Cannot assign requested address\n",
+    ],
   ]);
 });
 
@@ -71,17 +106,37 @@ describe("text commands", () => {
     ["keep percent signs in seq's format", DEBIAN, "seq -f %g%% 50 50 100", "50%\n100%\n"],
     ["leave standard input to the command of xargs -a", DEBIAN, "echo - > list; echo hi | xargs -a list cat", "hi\n"],
     ["name no single file in grep -r", BUSYBOX, "echo up > a; grep -r up a", "up\n"],
-    ["say where a file has ended", DEBIAN, "echo a > a; seq 2 | tr 1 a | cmp a - 2>&1", "cmp: EOF on a after byte 2, line 1\n"],
+    [
+      "say where a file has ended",
+      DEBIAN,
+      "echo a > a; seq 2 | tr 1 a | cmp a - 2>&1",
+      "cmp: EOF on a after byte 2, line 1\n",
+    ],
   ]);
 });
 
 describe("file commands", () => {
   itPrints([
-    ["check every list of checksums", DEBIAN, "touch a b; md5sum a > 1; md5sum b > 2; echo x > b; md5sum --status -c 1 2; echo $?", "1\n"],
+    [
+      "check every list of checksums",
+      DEBIAN,
+      "touch a b; md5sum a > 1; md5sum b > 2; echo x > b; md5sum --status -c 1 2; echo $?",
+      "1\n",
+    ],
     ["keep fractions of a second", DEBIAN, "touch -d '2024-01-01 00:00:01.25' a; date -r a +%S.%3N", "01.250\n"],
-    ["restore a folder's time after its contents", DEBIAN, "mkdir d; touch d/a; touch -d @9 d; tar cf t d; rm -r d; tar xf t; stat -c %Y d", "9\n"],
+    [
+      "restore a folder's time after its contents",
+      DEBIAN,
+      "mkdir d; touch d/a; touch -d @9 d; tar cf t d; rm -r d; tar xf t; stat -c %Y d",
+      "9\n",
+    ],
     ["need -z for a compressed stream", DEBIAN, "touch a; tar cz a | tar t; echo $?", "2\n"],
-    ["count dd's output in its own blocks", DEBIAN, "echo abc | dd ibs=2 of=a status=noxfer 2>&1", "2+0 records in\n0+1 records out\n"],
+    [
+      "count dd's output in its own blocks",
+      DEBIAN,
+      "echo abc | dd ibs=2 of=a status=noxfer 2>&1",
+      "2+0 records in\n0+1 records out\n",
+    ],
     ["report a loop of links", DEBIAN, "ln -s a a; find -L . > /dev/null; echo $?", "1\n"],
   ]);
 });

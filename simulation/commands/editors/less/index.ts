@@ -1,10 +1,10 @@
-import { isGnu } from "../../../files/users.js";
 import { SystemError } from "../../../errors.js";
+import { isGnu } from "../../../files/users.js";
 import type { Process, Program } from "../../../kernel/program.js";
 import { forEachOperand } from "../../../lib/command-line/complain.js";
 import { CommandError, readOptions } from "../../../lib/command-line/options.js";
 import { lineBatches, MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
-import { openInput, printFiles, eachInput, readChunks } from "../../../lib/io/streams.js";
+import { eachInput, openInput, printFiles, readChunks } from "../../../lib/io/streams.js";
 import { STRING_OVERHEAD } from "../../../lib/process/memory.js";
 import { findTerminal, runFullScreen } from "../../../lib/terminal/full-screen.js";
 import { fromRegexText } from "../find.js";

@@ -1,9 +1,9 @@
-import { refuse } from "../../../lib/command-line/options.js";
 import type { Handle } from "../../../files/files.js";
 import type { Stat } from "../../../files/node.js";
 import { lookUpName, readGroups, readUsers } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
 import { tryOrReport } from "../../../lib/command-line/complain.js";
+import { refuse } from "../../../lib/command-line/options.js";
 import { join } from "../copying.js";
 import { encodeHeader, paddingBytes, TAR_BLOCK_SIZE, TAR_RECORD_SIZE, type TarMember } from "./member.js";
 

@@ -1,11 +1,11 @@
-import { isApplet } from "../../../lib/command-line/applets.js";
-import { ENTRY_OVERHEAD } from "../../../lib/process/memory.js";
 import { SystemError, WriteError } from "../../../errors.js";
 import { mayChangeOwners } from "../../../files/capabilities.js";
 import type { ProcessFiles } from "../../../files/files.js";
 import { isGnu, lookUpId, readGroups, readUsers } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
+import { isApplet } from "../../../lib/command-line/applets.js";
 import { tryOrReport } from "../../../lib/command-line/complain.js";
+import { ENTRY_OVERHEAD } from "../../../lib/process/memory.js";
 import { lstatIfExists, makeHardLink } from "../copying.js";
 import { makeFolders } from "../mkdir.js";
 import type { TarMember } from "./member.js";

@@ -1,5 +1,5 @@
-import { refuse } from "../../../lib/command-line/options.js";
 import type { ProgramInput } from "../../../kernel/program.js";
+import { refuse } from "../../../lib/command-line/options.js";
 import { takeBytes } from "../../../lib/io/streams.js";
 import {
   kindOf,

@@ -1,10 +1,10 @@
 /** Compiles the `find` expression into a function that runs for each file. */
 
-import { refuseInApplet } from "../../../lib/command-line/applets.js";
 import { countWork, STEPS_PER_ITEM } from "../../../../api/machinery/work.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
+import { refuseInApplet } from "../../../lib/command-line/applets.js";
 import { tryOrReport } from "../../../lib/command-line/complain.js";
 import { UsageError } from "../../../lib/command-line/options.js";
 import { readConfirmation } from "../confirm.js";

@@ -1,15 +1,15 @@
 /** The formats of GNU's `-printf` and `-ls`. */
 
-import { refuse } from "../../../lib/command-line/options.js";
-import { findTimeZone } from "../../../lib/text/time-zones.js";
 import { C_ESCAPES } from "../../../../api/machinery/escapes.js";
 import type { Stat } from "../../../files/node.js";
 import { lookUpName, readGroups, readUsers } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
 import { checkedWidth } from "../../../lib/command-line/numbers.js";
+import { refuse } from "../../../lib/command-line/options.js";
 import { strftime } from "../../../lib/text/dates.js";
-import { formatMode, fileTypeOf } from "../../../lib/text/modes.js";
+import { fileTypeOf, formatMode } from "../../../lib/text/modes.js";
 import { roundUpToBlocks } from "../../../lib/text/sizes.js";
+import { findTimeZone } from "../../../lib/text/time-zones.js";
 import { baseName, parentOf } from "../copying.js";
 import type { FindEntry } from "./tests.js";
 

@@ -1,13 +1,14 @@
 /** The tests of `find`, which have no side effects. */
-import { refuseInApplet } from "../../../lib/command-line/applets.js";
-import { findTimeZone } from "../../../lib/text/time-zones.js";
+
 import type { Stat } from "../../../files/node.js";
 import { isGnu, lookUpId, lookUpName, readGroups, readUsers } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
-import { UsageError, refuse } from "../../../lib/command-line/options.js";
+import { refuseInApplet } from "../../../lib/command-line/applets.js";
+import { refuse, UsageError } from "../../../lib/command-line/options.js";
 import { compileWildcard } from "../../../lib/glob/wildcard.js";
 import { applyModeSpec, fileTypeOf } from "../../../lib/text/modes.js";
 import { parseDate } from "../../../lib/text/parse-date.js";
+import { findTimeZone } from "../../../lib/text/time-zones.js";
 import { baseName } from "../copying.js";
 
 export interface FindEntry {

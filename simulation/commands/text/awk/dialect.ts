@@ -58,7 +58,8 @@ const AWK_PACKAGE = /awk|^(?:auditd|byobu|(?:default-mysql|mariadb)-server.*|pcp
 export function findAwkDialect(process: Process): AwkDialect {
   const { files } = process;
   return runUnobserved(files, () => {
-    const hasOtherAwk = files.kind("/usr/bin/gawk") || listSkippedPackages(files).some((name) => AWK_PACKAGE.test(name));
+    const hasOtherAwk =
+      files.kind("/usr/bin/gawk") || listSkippedPackages(files).some((name) => AWK_PACKAGE.test(name));
     if (hasGuessedSystem(process) || hasOtherAwk) return UNKNOWN;
     if (!isGnu(files)) return BUSYBOX;
     return /^(?:1[0-2]\.|buster|bullseye|bookworm)/.test(readText(process, "/etc/debian_version")) ? OLD_MAWK : MAWK;

@@ -1,7 +1,8 @@
 /** awk's built-in functions that take only scalar arguments. */
-import { findTimeZone } from "../../../lib/text/time-zones.js";
+
 import { refuse } from "../../../lib/command-line/options.js";
 import { strftime, UTC, zoneAt } from "../../../lib/text/dates.js";
+import { findTimeZone } from "../../../lib/text/time-zones.js";
 import type { AwkMachine } from "./machine.js";
 import { formatValues } from "./printf.js";
 import { type AwkValue, toNumber } from "./values.js";

@@ -1,6 +1,6 @@
 import type { Process, ProgramInput } from "../../../kernel/program.js";
 import { refuse } from "../../../lib/command-line/options.js";
-import { fromBytes, checkUnfinishedLine } from "../../../lib/io/bytes.js";
+import { checkUnfinishedLine, fromBytes } from "../../../lib/io/bytes.js";
 import { Allocation } from "../../../lib/process/memory.js";
 import type { AwkDialect } from "./dialect.js";
 import { hasAnchor } from "./record.js";

@@ -1,4 +1,3 @@
-import { findTimeZone } from "../../../lib/text/time-zones.js";
 import { SystemError } from "../../../errors.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process, Program } from "../../../kernel/program.js";
@@ -9,6 +8,7 @@ import { BufferedOutput, type Lines, readLines, toBinaryString } from "../../../
 import { openInput } from "../../../lib/io/streams.js";
 import { Allocation } from "../../../lib/process/memory.js";
 import { strftime } from "../../../lib/text/dates.js";
+import { findTimeZone } from "../../../lib/text/time-zones.js";
 import { baseName, join } from "../../files/copying.js";
 import { type FolderVisit, visitFolder } from "../../files/loops.js";
 import { formatNormalDiff } from "./normal.js";

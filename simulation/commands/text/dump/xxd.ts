@@ -1,9 +1,9 @@
-import { readChunks } from "../../../lib/io/streams.js";
+import type { Process, Program, ProgramInput } from "../../../kernel/program.js";
 import { refuseInApplet } from "../../../lib/command-line/applets.js";
-import { type Process, type Program, type ProgramInput } from "../../../kernel/program.js";
 import { parseCount } from "../../../lib/command-line/numbers.js";
 import { readOptions, refuse } from "../../../lib/command-line/options.js";
 import { eachFile, eachLine, fromBytes } from "../../../lib/io/bytes.js";
+import { readChunks } from "../../../lib/io/streams.js";
 import { dump } from "./lines.js";
 import { toPrintable } from "./units.js";
 

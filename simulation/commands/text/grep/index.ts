@@ -1,4 +1,3 @@
-import { fileTypeOf } from "../../../lib/text/modes.js";
 import { isUtf8 } from "node:buffer";
 import { isYieldDue } from "../../../../api/machinery/work.js";
 import { isOutputError, SystemError } from "../../../errors.js";
@@ -9,6 +8,7 @@ import { refuse } from "../../../lib/command-line/options.js";
 import { BufferedOutput, lineBatches, toBytes } from "../../../lib/io/bytes.js";
 import { openInput } from "../../../lib/io/streams.js";
 import { withRegexLimit } from "../../../lib/regex/index.js";
+import { fileTypeOf } from "../../../lib/text/modes.js";
 import { baseName } from "../../files/copying.js";
 import { type FolderVisit, visitFolder } from "../../files/loops.js";
 import { BeforeContext } from "./before-context.js";
@@ -257,8 +257,7 @@ export const grep: Program = withErrorExitCode(2, async (process) => {
   const isRecursive = search.hasOption("r") || search.hasOption("R");
   const paths = search.paths.length > 0 ? search.paths : [isRecursive ? "" : "-"];
   // The name is omitted if a recursive search has only one file.
-  const isOneFile =
-    paths.length === 1 && (!isRecursive || process.files.kind(paths[0] || ".") === "file");
+  const isOneFile = paths.length === 1 && (!isRecursive || process.files.kind(paths[0] || ".") === "file");
   const searcher = new Grep(process, search, search.showsFileNames ?? !isOneFile);
   for (const path of paths) {
     if (searcher.canStop) break;

@@ -1,7 +1,7 @@
-import { refuseInApplet } from "../../../lib/command-line/applets.js";
 import { globSource } from "../../../../api/machinery/glob.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
+import { refuseInApplet } from "../../../lib/command-line/applets.js";
 import { parseCount } from "../../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions, refuse } from "../../../lib/command-line/options.js";
 import { readProgram, toBinaryString } from "../../../lib/io/bytes.js";

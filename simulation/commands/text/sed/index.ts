@@ -1,15 +1,15 @@
-import { refuseInApplet, isApplet } from "../../../lib/command-line/applets.js";
-import { fileTypeOf } from "../../../lib/text/modes.js";
 import { resultOrError } from "../../../../api/machinery/unless-throws.js";
 import { SystemError, WriteError } from "../../../errors.js";
 import { mayChangeOwners } from "../../../files/capabilities.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process, Program, ProgramOutput } from "../../../kernel/program.js";
 import { runPausable } from "../../../kernel/scheduling/turns.js";
+import { isApplet, refuseInApplet } from "../../../lib/command-line/applets.js";
 import { printError, printErrorAndReturn, withErrorExitCode } from "../../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions } from "../../../lib/command-line/options.js";
 import { readProgram } from "../../../lib/io/bytes.js";
 import { openOutputFile } from "../../../lib/io/streams.js";
+import { fileTypeOf } from "../../../lib/text/modes.js";
 import { hasGuessedSystem, usesUtf8 } from "../scanner.js";
 import { LineSource } from "./lines.js";
 import { SedFiles, SedOutput } from "./output.js";

@@ -1,6 +1,6 @@
 /** How `sort` compares lines. */
 
-import { UsageError, refuse } from "../../../lib/command-line/options.js";
+import { refuse, UsageError } from "../../../lib/command-line/options.js";
 import { MONTHS } from "../../../lib/text/dates.js";
 
 export type SortValue = string | number;

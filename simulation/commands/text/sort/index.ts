@@ -1,8 +1,8 @@
-import { isApplet } from "../../../lib/command-line/applets.js";
 import { isYieldDue } from "../../../../api/machinery/work.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process, Program } from "../../../kernel/program.js";
 import { runPausable } from "../../../kernel/scheduling/turns.js";
+import { isApplet } from "../../../lib/command-line/applets.js";
 import { printError, withErrorExitCode } from "../../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions, refuse, UsageError } from "../../../lib/command-line/options.js";
 import { BufferedOutput, eachFile, readLines, toBinaryString } from "../../../lib/io/bytes.js";

@@ -1,11 +1,11 @@
-import { isApplet } from "../../../lib/command-line/applets.js";
 import { resultOrError } from "../../../../api/machinery/unless-throws.js";
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../kernel/program.js";
 import { DEV_NULL } from "../../../kernel/streams/descriptor.js";
+import { isApplet } from "../../../lib/command-line/applets.js";
 import { printErrorAndReturn } from "../../../lib/command-line/complain.js";
 import { parseCount } from "../../../lib/command-line/numbers.js";
-import { type CommandOptions, readOptions, UsageError, refuse } from "../../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, refuse, UsageError } from "../../../lib/command-line/options.js";
 import { fromBinaryString, requireInput, toBinaryString } from "../../../lib/io/bytes.js";
 import { openInput } from "../../../lib/io/streams.js";
 import { decodeSedEscapes } from "../../../lib/regex/replace.js";

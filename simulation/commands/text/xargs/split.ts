@@ -1,7 +1,7 @@
-import { readChunks } from "../../../lib/io/streams.js";
 import type { Process, ProgramInput } from "../../../kernel/program.js";
 import { UsageError } from "../../../lib/command-line/options.js";
-import { lineBatches, fromBytes } from "../../../lib/io/bytes.js";
+import { fromBytes, lineBatches } from "../../../lib/io/bytes.js";
+import { readChunks } from "../../../lib/io/streams.js";
 
 /** The longest command line, as in busybox. */
 export const MAX_COMMAND_LENGTH = 32 * 1024;
