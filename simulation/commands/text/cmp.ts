@@ -40,11 +40,23 @@ function findDifference([left, right]: Uint8Array[], from: number): number {
   return -1;
 }
 
+/** How far the files have been compared. */
+interface CmpPosition {
+  readonly offset: number;
+  readonly line: number;
+  readonly endsLine: boolean;
+}
+
 /** Where GNU says that the shorter file has ended. */
-function describeEnd(offset: number, line: number | undefined, endsLine: boolean): string {
+function describeEnd({ offset, line, endsLine }: CmpPosition, options: CommandOptions): string {
   if (offset === 0) return " which is empty";
-  if (line === undefined) return ` after byte ${offset}`;
+  if (options.has("l")) return ` after byte ${offset}`;
   return ` after byte ${offset}, ${endsLine ? `line ${line - 1}` : `in line ${line}`}`;
+}
+
+async function reportEnd(process: Process, options: CommandOptions, path: string, end: CmpPosition): Promise<number> {
+  if (options.has("s")) return 1;
+  return printErrorAndReturn(process, `EOF on ${path}${isGnu(process.files) ? describeEnd(end, options) : ""}`, 1);
 }
 
 /** Prints the first difference, or all of them with `-l`. Returns the exit code. */
@@ -57,11 +69,7 @@ async function compareFiles(process: Process, files: CmpFile[], options: Command
   let endsLine = false;
   let code = 0;
   for await (const chunks of readInStep(files, maxBytes)) {
-    if ("path" in chunks) {
-      if (options.has("s")) return 1;
-      const position = isGnu(process.files) ? describeEnd(offset, options.has("l") ? undefined : line, endsLine) : "";
-      return printErrorAndReturn(process, `EOF on ${chunks.path}${position}`, 1);
-    }
+    if ("path" in chunks) return reportEnd(process, options, chunks.path, { offset, line, endsLine });
     const [left, right] = chunks;
     for (let i = findDifference(chunks, 0); i >= 0; i = findDifference(chunks, i + 1)) {
       if (options.has("s")) return 1;

@@ -1,3 +1,4 @@
+import { isApplet } from "../../lib/command-line/applets.js";
 import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program, ProgramInput } from "../../kernel/program.js";
@@ -35,25 +36,33 @@ interface WordMeasurement extends WordCounts {
   readonly ambiguousColumns: readonly string[];
 }
 
+/** Counts words. Control characters other than whitespace neither start nor end one, nor do bytes above `maxByte`. */
+class WordCounter {
+  count = 0;
+  private isInWord = false;
+
+  constructor(private readonly maxByte: number) {}
+
+  add(byte: number): void {
+    if (isSpace(byte)) this.isInWord = false;
+    if (this.isInWord || byte <= SPACE || byte > this.maxByte) return;
+    this.isInWord = true;
+    this.count++;
+  }
+}
+
 async function measure(input: ProgramInput, needsByteScan: boolean): Promise<WordMeasurement> {
   const counts = zeroCounts();
-  let isInWord = false;
-  let isInAsciiWord = false;
-  let asciiWords = 0;
+  const words = new WordCounter(0xff);
+  const asciiWords = new WordCounter(DELETE);
   let hasOtherBytes = false;
   let lineWidth = 0;
   const scan = (bytes: Uint8Array): void => {
     for (const byte of bytes) {
       if (startsCharacter(byte)) counts.m++;
       if (byte > DELETE) hasOtherBytes = true;
-      if (byte > SPACE && !isInWord) counts.w++;
-      if (byte > SPACE && byte <= DELETE && !isInAsciiWord) {
-        asciiWords++;
-        isInAsciiWord = true;
-      }
-      // Control characters other than whitespace neither start nor end a word.
-      if (byte > SPACE || isSpace(byte)) isInWord = byte > SPACE;
-      isInAsciiWord &&= isInWord;
+      words.add(byte);
+      asciiWords.add(byte);
       lineWidth = lineWidthAfter(byte, lineWidth);
       if (lineWidth > counts.L) counts.L = lineWidth;
     }
@@ -63,17 +72,17 @@ async function measure(input: ProgramInput, needsByteScan: boolean): Promise<Wor
     counts.l += countLines(bytes);
     if (needsByteScan) scan(bytes);
   }
-  const ambiguousColumns = [...(hasOtherBytes ? "mL" : ""), ...(asciiWords === counts.w ? "" : "w")];
-  return { ...counts, ambiguousColumns };
+  const ambiguousColumns = [...(hasOtherBytes ? "mL" : ""), ...(asciiWords.count === words.count ? "" : "w")];
+  return { ...counts, w: words.count, ambiguousColumns };
 }
 
 /** Corrects or refuses the counts that depend on the locale. */
 function applyLocale(process: Process, counts: WordMeasurement, columns: readonly string[]): WordCounts {
   const isUtf8 = usesUtf8(process);
-  const isKnown = (column: string): boolean => (column === "m" ? isGnu(process.files) : column === "w" && isUtf8);
+  const isKnown = (column: string): boolean => (column === "m" ? !isApplet(process) : column === "w" && isUtf8);
   const unknown = columns.find((column) => counts.ambiguousColumns.includes(column) && !isKnown(column));
   if (unknown) refuse(`-${unknown} for characters outside ASCII`);
-  return isUtf8 ? counts : { ...counts, m: counts.c };
+  return isUtf8 || !isGnu(process.files) ? counts : { ...counts, m: counts.c };
 }
 
 function addToTotal(total: WordCounts, counts: WordCounts): void {

@@ -13,7 +13,7 @@ export const APPLET_OPTIONS: Readonly<Record<string, string>> = {
   bc: "wvsqli --warn --version --standard --quiet --mathlib --interactive",
   cat: "etvAnbu",
   chgrp: "RhvcfLHP --recursive --dereference --no-dereference --changes --silent --quiet --verbose",
-  chmod: "RvcfrwxXstugoa,+=-",
+  chmod: "RvcfrwxXstugoa,+=-01234567",
   chown: "RhvcfLHP --recursive --dereference --no-dereference --changes --silent --quiet --verbose",
   cksum: "",
   cmp: "sln: --bytes: --quiet --silent --verbose",
@@ -60,7 +60,6 @@ export const APPLET_OPTIONS: Readonly<Record<string, string>> = {
   mkdir: "m:pv --mode: --parents --verbose",
   mkfifo: "m:",
   mktemp: "dqtp:u --directory --quiet --dry-run --tmpdir::",
-  mount: "o:t:rwanfvsiO:T:",
   mountpoint: "qdxn",
   mv: "finTt:v --interactive --force --no-clobber --no-target-directory --target-directory: --verbose",
   netstat: "laentuwxrWp",
@@ -102,7 +101,7 @@ export const APPLET_OPTIONS: Readonly<Record<string, string>> = {
     --list --extract --directory: --file: --to-stdout --no-same-owner --same-permissions --verbose --keep-old
     --create --dereference --bzip2 --files-from: --exclude-from: --gzip --xz --auto-compress --touch
     --strip-components: --lzma --no-recursion --to-command: --numeric-owner --no-same-permissions --overwrite
-    --exclude:`,
+    --exclude: --version`,
   tee: "ia",
   time: "+vpao:f:",
   timeout: "+s:k:",

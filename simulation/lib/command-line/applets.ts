@@ -57,26 +57,45 @@ interface AppletOption {
   readonly isValid: boolean;
 }
 
+/** The options in one word, and whether the next word is the value of the last one. */
+interface OptionWord {
+  readonly options: readonly AppletOption[];
+  readonly takesNextWord: boolean;
+}
+
+/** Reads `--name` or `--name=value`. The name may be abbreviated. */
+function readLongOption(word: string, entries: readonly string[]): OptionWord {
+  const [typed] = word.slice(2).split("=", 1);
+  const entry = [...entries, "help"].find((candidate) => candidate.startsWith(typed));
+  return {
+    options: [{ name: entry?.replace(/:+$/, "") ?? typed, longWord: word, isValid: entry !== undefined }],
+    takesNextWord: /[^:]:$/.test(entry ?? "") && !word.includes("="),
+  };
+}
+
+/** Reads a group such as `-qn5`, up to the first letter that takes a value. */
+function readLetters(word: string, letters: string): OptionWord {
+  const options: AppletOption[] = [];
+  for (const name of word.slice(1)) {
+    options.push({ name, isValid: name !== ":" && letters.includes(name) });
+    if (!letters.includes(`${name}:`)) continue;
+    const isLast = options.length === word.length - 1;
+    return { options, takesNextWord: isLast && !letters.includes(`${name}::`) };
+  }
+  return { options, takesNextWord: false };
+}
+
 /** Yields the options of a command line as getopt_long finds them, given an entry of `APPLET_OPTIONS`. */
 function* listOptions(args: readonly string[], spec: string): Generator<AppletOption> {
   const [letters, ...longOptions] = spec.split(/\s*--(?=\w)/);
   for (let i = 1; i < args.length && args[i] !== "--"; i++) {
     const word = args[i];
-    if (word.startsWith("--")) {
-      // A long option may be abbreviated.
-      const [typed] = word.slice(2).split("=", 1);
-      const entry = [...longOptions, "help"].find((option) => option.startsWith(typed));
-      yield { name: entry?.replace(/:+$/, "") ?? typed, longWord: word, isValid: entry !== undefined };
-      if (/[^:]:$/.test(entry ?? "") && !word.includes("=")) i++;
-    } else if (/^-./s.test(word)) {
-      for (let at = 1; at < word.length; at++) {
-        const index = word[at] === ":" ? -1 : letters.lastIndexOf(word[at]);
-        yield { name: word[at], isValid: index >= 0 };
-        if (letters[index + 1] !== ":") continue;
-        if (at === word.length - 1 && letters[index + 2] !== ":") i++;
-        break;
-      }
-    } else if (letters.startsWith("+")) return;
+    const isOperand = !word.startsWith("-") || word === "-";
+    if (isOperand && letters.startsWith("+")) return;
+    if (isOperand) continue;
+    const found = word.startsWith("--") ? readLongOption(word, longOptions) : readLetters(word, letters);
+    yield* found.options;
+    if (found.takesNextWord) i++;
   }
 }
 

@@ -54,11 +54,15 @@ function describeCommand({ isBash, isDash }: Shell, { kind, text }: CommandMeani
 
 const notFoundStatus = (shell: Shell): number => (shell.isBash ? 1 : 127);
 
-export const type: ShellBuiltin = async (shell, args) => {
+/** Ash answers these options as `command -v` does. */
+export const type: ShellBuiltin = (shell, args) =>
+  shell.dialect === "ash" && /^-[tpP]$/.test(args[1] ?? "")
+    ? printResolvedNames(shell, args.slice(2))
+    : describeNames(shell, args);
+
+const describeNames: ShellBuiltin = async (shell, args) => {
   const option = args.find((arg) => /^-(?![tpP]$)/.test(arg) && arg !== "--");
   if (option) throw unsimulatedError(`option ${option}`);
-  // Ash answers any option as `command -v` does.
-  if (shell.dialect === "ash" && /^-[tpP]$/.test(args[1] ?? "")) return printResolvedNames(shell, args.slice(2));
   const printsKindOnly = args.includes("-t");
   const printsPathOnly = args.includes("-p") || args.includes("-P");
   const formatMeaning = (name: string, meaning: CommandMeaning): string => {

@@ -171,7 +171,7 @@ describe("a rare form of a command", () => {
     [DEBIAN, "printf '\\3757zXZ\\0' | tar t"],
     [DEBIAN, "apt-get install file; printf 'GIF87a\\1' > a; file a"],
     [DEBIAN, "bash -c 'export A=1; f() { local A; unset A; }; f'"],
-    [BUSYBOX, "set -- a b c; echo ${@:2}"],
+    [BUSYBOX, `set -- a b c; echo \${@:2}`],
     [BUSYBOX, "empty=; [[ -n $empty ]]"],
     [BUSYBOX, "[[ a < b ]]"],
     [BUSYBOX, "echo $((0 && n++))"],

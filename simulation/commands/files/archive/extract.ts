@@ -64,6 +64,16 @@ export function createExtractor(process: Process, options: ExtractOptions): TarE
     if (options.keepTime) files.setTime(path, member.mtimeMs);
   };
 
+  const restoreOrDelay = (path: string, member: TarMember): void => {
+    if (member.kind === "directory" && isGnu(files)) {
+      process.allocate(path.length + ENTRY_OVERHEAD);
+      delayedFolders.set(path, member);
+    } else restoreAttributes(path, member);
+  };
+  // Unless BusyBox restores modes, it leaves an existing folder as it is.
+  const leavesFolder = (path: string, { kind }: TarMember): boolean =>
+    kind === "directory" && !options.keepMode && isApplet(process) && files.kind(path) === "directory";
+
   const extractTo = async (path: string, member: TarMember, bytes: Bytes): Promise<true> => {
     if (path.split("/").includes("..")) throw new SystemError("EINVAL");
     if (path.includes("/")) {
@@ -73,18 +83,13 @@ export function createExtractor(process: Process, options: ExtractOptions): TarE
     const linkTarget = stripComponents(member.linkTarget, options.stripComponents);
     // A file that was archived twice is a link to itself.
     if (member.kind === "join" && linkTarget === path) return true;
-    // Unless BusyBox restores modes, it leaves an existing folder's as it is.
-    const keepsFolder = member.kind === "directory" && !options.keepMode && isApplet(process);
-    if (keepsFolder && files.kind(path) === "directory") return true;
+    if (leavesFolder(path, member)) return true;
     const oldKind = member.kind === "directory" ? undefined : lstatIfExists(files, path)?.kind;
     // Remove the existing file first, so that the write does not follow a symlink or change other hard links.
     if (oldKind && !(options.overwrite && oldKind === "file" && member.kind === "file")) files.remove(path);
     if (member.kind === "join") makeHardLink(files, path, linkTarget);
     else await createMember(files, path, member, bytes);
-    if (member.kind === "directory" && isGnu(files)) {
-      process.allocate(path.length + ENTRY_OVERHEAD);
-      delayedFolders.set(path, member);
-    } else restoreAttributes(path, member);
+    restoreOrDelay(path, member);
     return true;
   };
 

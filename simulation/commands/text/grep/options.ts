@@ -84,6 +84,11 @@ function requiredExtent(options: CommandOptions): "text" | "word" | undefined {
   return options.has("w") ? "word" : undefined;
 }
 
+function refuseAppletQuirks(process: Process, { has }: CommandOptions, patterns: readonly string[]): void {
+  if (patterns.includes("") && (has("w") || has("o"))) refuseInApplet(process, "an empty pattern");
+  if (patterns.length > 1 && has("o")) refuseInApplet(process, "-o with several patterns");
+}
+
 /** Parses the command line. Throws UsageError or RegexError, or SystemError if a pattern file (`-f`) cannot be read. */
 export async function parseGrepArgs(process: Process, name: string): Promise<GrepSearch> {
   // `-2` means `-C 2`
@@ -106,8 +111,7 @@ export async function parseGrepArgs(process: Process, name: string): Promise<Gre
   const lines = sources.flatMap((source) => (options.has("P") ? translatePcre(source) : source).split("\n"));
   const dropsBrace = syntax.extended && !isFixedString && !options.has("P") && options.has("o");
   if (dropsBrace && lines.some((line) => /^\(?\{/.test(line))) refuse("-o for a pattern that begins with {");
-  if (lines.includes("") && (options.has("w") || options.has("o"))) refuseInApplet(process, "an empty pattern");
-  if (lines.length > 1 && options.has("o")) refuseInApplet(process, "-o with several patterns");
+  refuseAppletQuirks(process, options, lines);
   const matchesAll = lines.length === 1 && lines[0] === "" && !syntax.matchWhole;
   const isHopeless = options.value("m") === "0" || (options.has("v") ? matchesAll : lines.length === 0);
   const context = (letter: string): number => parseCount(options.value(letter) ?? options.value("C") ?? "0");

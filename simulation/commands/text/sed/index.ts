@@ -108,6 +108,11 @@ const readDialect = (process: Process, { has }: CommandOptions, isGnuSed = isGnu
   terminator: has("z") ? "\0" : "\n",
 });
 
+function refuseAppletQuirks(process: Process, { has }: CommandOptions, paths: readonly string[]): void {
+  if (has("e") && has("f")) refuseInApplet(process, "both -e and -f");
+  if (paths.length > 1 && paths.includes("-")) refuseInApplet(process, "standard input among files");
+}
+
 export const sed: Program = withErrorExitCode(1, async (process) => {
   const { args, suffix } = extractBackupSuffix(process.args);
   const options = readOptions(
@@ -123,8 +128,7 @@ export const sed: Program = withErrorExitCode(1, async (process) => {
   }
 
   const { lines, endsWithNewline, operands: paths } = await readProgram(process, options, "no script");
-  if (options.has("e") && options.has("f")) refuseInApplet(process, "both -e and -f");
-  if (paths.length > 1 && paths.includes("-")) refuseInApplet(process, "standard input among files");
+  refuseAppletQuirks(process, options, paths);
   const script = lines.join("\n") + (endsWithNewline ? "\n" : "");
   const commands = await runPausable(process, new ScriptParser(script, dialect, process).parse());
   // A script that starts with `#n` has the same effect as -n.
