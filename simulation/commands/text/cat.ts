@@ -1,4 +1,5 @@
 import type { Process, Program } from "../../kernel/program.js";
+import { isApplet } from "../../lib/command-line/applets.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
 import { BufferedOutput, filterInput, type TextFilter } from "../../lib/io/bytes.js";
 import { eachInput, printFiles } from "../../lib/io/streams.js";
@@ -18,6 +19,8 @@ function printFormatted(process: Process, { has, operands }: CommandOptions): Pr
   let lineNumber = 0;
   let wasPreviousEmpty = false;
   let isSqueezed = false;
+  // BusyBox ends every line that it only numbers.
+  const missingNewline = isApplet(process) && !showsNonPrinting ? "\n" : "";
   const filter: TextFilter = {
     add(part, startsLine) {
       const text = showsNonPrinting ? part.replace(/[^\t -~]/g, showNonPrinting) : part;
@@ -29,7 +32,10 @@ function printFormatted(process: Process, { has, operands }: CommandOptions): Pr
       const isNumbered = !isSqueezed && (has("b") ? part !== "" : has("n"));
       return isNumbered ? `${String(++lineNumber).padStart(6)}\t${shown}` : shown;
     },
-    endLine: (newline) => (isSqueezed || newline === "" ? "" : lineEnd),
+    endLine(newline) {
+      if (newline === "") return missingNewline;
+      return isSqueezed ? "" : lineEnd;
+    },
   };
   return eachInput(process, operands, (input) => filterInput(input, filter, new BufferedOutput(process.stdout)));
 }

@@ -1,5 +1,6 @@
 import { isGnu } from "../../files/users.js";
 import type { Program } from "../../kernel/program.js";
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { checkedWidth, parseCount } from "../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions, refuse } from "../../lib/command-line/options.js";
 import { filterText } from "../../lib/io/bytes.js";
@@ -53,9 +54,12 @@ export const unexpand: Program = (process) => {
   let pendingBlanks = 0;
   let hasSeenBlank = false;
   let isConverting = true;
+  // A single space before a tab stop becomes a tab only if another blank follows it.
+  let hasSingleSpace = false;
   const takeBlanks = (): string => {
-    const blanks = " ".repeat(pendingBlanks);
+    const blanks = " ".repeat(pendingBlanks + Number(hasSingleSpace));
     pendingBlanks = 0;
+    hasSingleSpace = false;
     return blanks;
   };
   const convert = (char: string): string => {
@@ -67,14 +71,16 @@ export const unexpand: Program = (process) => {
       return takeBlanks() + char;
     }
     hasSeenBlank = true;
-    pendingBlanks += column - from;
-    if (column % tabWidth !== 0) return "";
-    // At a tab stop, the pending blanks become a tab, unless they are a single space.
-    return takeBlanks().length > 1 ? "\t" : char;
+    const earlierTab = hasSingleSpace ? "\t" : "";
+    const isAtStop = column % tabWidth === 0;
+    hasSingleSpace = isAtStop && char === " " && pendingBlanks === 0;
+    pendingBlanks = isAtStop ? 0 : pendingBlanks + column - from;
+    return earlierTab + (isAtStop && !hasSingleSpace ? "\t" : "");
   };
   return filterText(process, options.operands, {
     add: (text) => Array.from(text, convert).join(""),
     endLine(newline) {
+      if (newline === "") refuseInApplet(process, "a last line without a newline");
       column = 0;
       hasSeenBlank = false;
       isConverting = true;

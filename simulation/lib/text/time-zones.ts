@@ -11,9 +11,9 @@ import { memoizeRecent } from "./memoize.js";
 
 /** The standard offset in minutes, the abbreviations of standard and summer time, and the cities that use them. */
 const ABBREVIATIONS: readonly (readonly [offset: number, names: string, cities: string])[] = [
-  [-480, "PST PDT", "Los_Angeles Vancouver"],
-  [-420, "MST MDT", "Denver Edmonton Phoenix"],
-  [-360, "CST CDT", "Chicago Mexico_City Winnipeg"],
+  [-480, "PST PDT", "Los_Angeles"],
+  [-420, "MST MDT", "Denver Phoenix"],
+  [-360, "CST CDT", "Chicago Mexico_City"],
   [-300, "EST EDT", "Detroit New_York Toronto"],
   [-180, "-03 -02", "Sao_Paulo"],
   [0, "GMT BST", "London"],

@@ -95,6 +95,8 @@ describe("text commands", () => {
   itPrints([
     ["cut lines as fields", DEBIAN, "seq 5 | cut -d '\n' -f 2,4-", "2\n4\n5\n"],
     ["cut lines as fields", BUSYBOX, "seq 5 | cut -d '\n' -f 2", "2\n"],
+    ["end a numbered last line", BUSYBOX, "printf a | cat -n", "     1\ta\n"],
+    ["make a tab of a space that more blanks follow", DEBIAN, "echo 'abc  d' | unexpand -t 4", "abc\t d\n"],
     ["fold after a tab with -s", DEBIAN, "printf 'db\\tprimary' | fold -bsw 8", "db\t\nprimary"],
     ["count a backspace as a step back", DEBIAN, "printf 'xy\\bzw' | fold -w 2", "xy\bz\nw"],
     ["count bytes as characters without a locale", DEBIAN, "printf é | wc -m; printf é | LANG=C.UTF-8 wc -m", "2\n1\n"],
