@@ -27,7 +27,9 @@ const printfProgram: Program = (process) => {
   // GNU's printf reads these escapes in another way than BusyBox's.
   const hasOtherEscape = /\\(?:x(?![\da-fA-F])|[uU"])/.test(process.args[1]?.replaceAll("\\\\", "") ?? "");
   if (hasOtherEscape && isGnu(process.files)) refuse("this escape");
-  return printf({ process, dialect: "ash", env: process.env, printError: errorPrinter(process) }, process.args);
+  const numberDialect = isGnu(process.files) ? "dash" : "ash";
+  const { env, args } = process;
+  return printf({ process, dialect: "ash", numberDialect, env, printError: errorPrinter(process) }, args);
 };
 
 export const SHELL_PROGRAMS: Readonly<Record<string, Program>> = {
@@ -36,7 +38,7 @@ export const SHELL_PROGRAMS: Readonly<Record<string, Program>> = {
   bash: createShellProgram("bash"),
   clear,
   dash: createShellProgram("dash"),
-  echo: (process) => writeAndReturn(process.stdout, formatEcho(process.args, isGnu(process.files) ? "bash" : "ash")),
+  echo: (process) => writeAndReturn(process.stdout, formatEcho(process.args, "ash", isGnu(process.files))),
   false: () => 1,
   printf: withErrorReporting(printfProgram),
   pwd: printingProgram((process) => `${process.files.folder}\n`),

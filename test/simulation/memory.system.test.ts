@@ -116,7 +116,8 @@ describe("a huge field width", () => {
   it.each(["seq -f %400000000g 1", "printf '%*s\\n' -400000000 x", `awk 'BEGIN { printf "%.400000000d\\n", 1 }'`])(
     "is capped: %s",
     async (script) => {
-      const { container } = cluster().start(idle);
+      // BusyBox's seq has no format.
+      const { container } = cluster().start(script.startsWith("seq") ? { image: DEBIAN, ...idle } : idle);
       expect((await execute(container, ["sh", "-c", `${script} | wc -c`])).out).toBe("1000001\n");
     },
   );

@@ -44,7 +44,7 @@ const AREA = /^(?:Africa|America|Antarctica|Asia|Atlantic|Australia|Etc|Europe|I
 const offsetFormatOf = memoizeRecent((id) => {
   const create = () => new Intl.DateTimeFormat("en-US", { timeZone: id, timeZoneName: "longOffset" });
   const format = resultOrError(RangeError, create);
-  if (format instanceof RangeError) return undefined;
+  if (format instanceof Error) return undefined;
   // Unlike a file's name, the zone's may have any case here.
   const { timeZone } = format.resolvedOptions();
   return timeZone !== id && timeZone.toLowerCase() === id.toLowerCase() ? undefined : format;

@@ -10,15 +10,15 @@ function leadingOptions(words: readonly string[], dialect: Dialect): readonly st
 
 /**
  * Formats the output of `echo`, with the options `-n`, `-e` and `-E`. Dash supports only `-n`, and always interprets
- * backslashes.
+ * backslashes. GNU's program has the escapes of ash, but obeys `-E`.
  */
-export function formatEcho(args: readonly string[], dialect: Dialect = "ash"): Uint8Array {
+export function formatEcho(args: readonly string[], dialect: Dialect, obeysOff = dialect !== "ash"): Uint8Array {
   const words = args.slice(1);
   const options = leadingOptions(words, dialect);
   const letters = options.join("");
   const addsNewline = !letters.includes("n");
   // Of `-e` and `-E`, the later one wins. BusyBox ignores `-E`.
-  const lastOff = dialect === "ash" ? -1 : letters.lastIndexOf("E");
+  const lastOff = obeysOff ? letters.lastIndexOf("E") : -1;
   const expandsEscapes = dialect === "dash" || letters.lastIndexOf("e") > lastOff;
 
   const text = words.slice(options.length).join(" ");

@@ -35,9 +35,10 @@ function lookUpCommand(shell: Shell, name: string): CommandMeaning | undefined {
 function lookUpFile(shell: Shell, name: string): CommandMeaning | undefined {
   const { files } = shell.process;
   let path = tryCall(() => resolveExecutablePath(files, name, shell.get("PATH")));
-  // Bash falls back on a file that is not executable, and dash accepts any path that exists.
+  // Bash falls back on a file that is not executable, and ash takes the first one. Dash and ash accept any path that exists.
   if (shell.isBash) path ??= findFileInPath(shell, name);
-  else if (shell.isDash && name.includes("/") && files.kind(name)) path = name;
+  else if (name.includes("/") && files.kind(name)) path = name;
+  else if (!shell.isDash) path = findFileInPath(shell, name) ?? path;
   return path === undefined ? undefined : { kind: "file", text: path };
 }
 

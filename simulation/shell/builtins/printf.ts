@@ -20,6 +20,8 @@ const DIRECTIVE =
 interface PrintfContext {
   readonly process: Process;
   readonly dialect: Dialect;
+  /** The shell whose way of reading numbers applies, if it is another one. */
+  readonly numberDialect?: Dialect;
   readonly env: ReadonlyMap<string, string>;
   printError(words: PerDialect<string>): Promise<void>;
 }
@@ -168,7 +170,7 @@ class PrintfFormatter {
   private appendNextArgument(directive: FormatDirective): void {
     const next = this.remainingArgs.pop();
     const value = directive.letter === "b" ? this.expand(next ?? "", "argument") : next;
-    this.text.add(formatDirective(directive, value, this.errors, this.context.dialect));
+    this.text.add(formatDirective(directive, value, this.errors, this.context.numberDialect ?? this.context.dialect));
   }
 }
 
@@ -206,7 +208,7 @@ function formatDirective(
   if (letter === "c") return padded(firstBytes(value || "\0", 1), flags, width);
   if (flags.includes("#") && /[aefg]/i.test(letter)) errors.push(notSimulatedMessage(`the flag # of %${letter}`));
   if (letter === "q") return padded(shellQuote(value ?? ""), flags, width);
-  const number = "diouxX".includes(letter) ? parseIntegerArg(value, errors, dialect) : parseFloatArg(value, errors);
+  const number = "diouxX".includes(letter) ? parseIntegerArg(value ?? "", errors, dialect) : parseFloatArg(value, errors);
   const precisionSpec = hasPrecision ? `.${precision}` : "";
   const leftAlignFlag = (width ?? 0) < 0 ? "-" : "";
   const widthSpec = Math.abs(width ?? 0) || "";
@@ -220,9 +222,9 @@ function parseFloatArg(text: string | undefined, errors: PerDialect<string>[]): 
   return Number(numericPrefix?.replace(/inf/i, "Infinity") ?? 0);
 }
 
-function parseIntegerArg(text: string | undefined, errors: PerDialect<string>[], dialect: Dialect): bigint {
-  const trimmed = text?.trimStart() ?? "";
-  if (text === undefined || (trimmed === "" && dialect !== "ash")) return 0n;
+function parseIntegerArg(text: string, errors: PerDialect<string>[], dialect: Dialect): bigint {
+  const trimmed = text.trimStart();
+  if (trimmed === "" && dialect !== "ash") return 0n;
   // An argument that starts with a quote, such as `'A`, stands for the code of the next character.
   if (/^["']/.test(trimmed)) return BigInt((dialect === "dash" ? encode(trimmed)[1] : trimmed.codePointAt(1)) ?? 0);
   const [, sign, digits] = /^([-+]?)(0[xX][0-9a-fA-F]+|\d+)$/.exec(trimmed) ?? [];
