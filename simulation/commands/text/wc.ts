@@ -1,7 +1,7 @@
-import { isApplet } from "../../lib/command-line/applets.js";
 import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program, ProgramInput } from "../../kernel/program.js";
+import { isApplet } from "../../lib/command-line/applets.js";
 import { printError } from "../../lib/command-line/complain.js";
 import { readOptions, refuse } from "../../lib/command-line/options.js";
 import { countLines } from "../../lib/io/bytes.js";

@@ -208,7 +208,9 @@ function formatDirective(
   if (letter === "c") return padded(firstBytes(value || "\0", 1), flags, width);
   if (flags.includes("#") && /[aefg]/i.test(letter)) errors.push(notSimulatedMessage(`the flag # of %${letter}`));
   if (letter === "q") return padded(shellQuote(value ?? ""), flags, width);
-  const number = "diouxX".includes(letter) ? parseIntegerArg(value ?? "", errors, dialect) : parseFloatArg(value, errors);
+  const number = "diouxX".includes(letter)
+    ? parseIntegerArg(value ?? "", errors, dialect)
+    : parseFloatArg(value, errors);
   const precisionSpec = hasPrecision ? `.${precision}` : "";
   const leftAlignFlag = (width ?? 0) < 0 ? "-" : "";
   const widthSpec = Math.abs(width ?? 0) || "";

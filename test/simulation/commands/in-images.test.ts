@@ -149,7 +149,7 @@ describe("shells", () => {
     ["ignore an alias that is not expanded", DEBIAN, "bash -c 'alias ls=x; command -v ls'", "/usr/bin/ls\n"],
     ["answer type -p like command -v", BUSYBOX, "type -p cd", "cd\n"],
     ["source no file from the working directory", BUSYBOX, "echo 'echo ran' > a; (. a); echo $?", "2\n"],
-    ["miss a number for printf", BUSYBOX, "printf %d; echo \" $?\"", "0 1\n"],
+    ["miss a number for printf", BUSYBOX, 'printf %d; echo " $?"', "0 1\n"],
     ["find a file that is not executable", BUSYBOX, "touch a; PATH=/tmp; command -v a", "/tmp/a\n"],
     ["reject &>>", BUSYBOX, "sh -c 'echo a &>> log'; echo $?", "2\n"],
   ]);
