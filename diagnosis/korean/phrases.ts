@@ -1,10 +1,12 @@
 import { KOREAN_BUILT_INS } from "./built-ins.js";
+import { KOREAN_CHANGES } from "./changes.js";
 import { KOREAN_DATA } from "./data.js";
 import { KOREAN_EVERYDAY } from "./everyday.js";
 import { KOREAN_FAULTS } from "./faults.js";
 import { KOREAN_FINDINGS } from "./findings.js";
 import { KOREAN_INJECTED } from "./injected.js";
 import { KOREAN_NETWORK } from "./network.js";
+import { KOREAN_OWNERS } from "./owners.js";
 import { KOREAN_PODS } from "./pods.js";
 import { REAL_PROGRAMS } from "./real-programs.js";
 import { KOREAN_REFERENCES } from "./references.js";
@@ -25,12 +27,14 @@ import { KOREAN_WORKLOADS } from "./workloads.js";
 export const KOREAN: Readonly<Record<string, string>> = {
   ...REAL_PROGRAMS,
   ...KOREAN_BUILT_INS,
+  ...KOREAN_CHANGES,
   ...KOREAN_DATA,
   ...KOREAN_EVERYDAY,
   ...KOREAN_FAULTS,
   ...KOREAN_FINDINGS,
   ...KOREAN_INJECTED,
   ...KOREAN_NETWORK,
+  ...KOREAN_OWNERS,
   ...KOREAN_PODS,
   ...KOREAN_REFERENCES,
   ...KOREAN_REFUSALS,

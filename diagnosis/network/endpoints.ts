@@ -6,7 +6,15 @@ import type { ContainerPort, Service, ServicePort } from "../../api/kinds/schema
 import { type ApiObject, ENDPOINT_SLICES, type Pod } from "../../client/api.js";
 import { formatPatch, kubectl, kubectlPatch } from "../../client/explanations/commands.js";
 import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
-import { advise, type Fix, incidental, type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
+import {
+  advise,
+  editing,
+  type Fix,
+  incidental,
+  type NamedObject,
+  type Phrase,
+  say,
+} from "../../client/explanations/phrase.js";
 import { containerStatusesOf, isPodReady } from "../../client/helpers/pod-util.js";
 import type { NetworkAddress } from "../../containers/contract/index.js";
 import { SERVICE_NAME_LABEL } from "../../controllers/endpointslice/slices.js";
@@ -23,7 +31,12 @@ import { resolveServiceSelector } from "../references/namesakes.js";
 import { select } from "../references/selectors.js";
 
 /** The cluster, and the pod whose attempt has failed. `secretLabel` starts its host name, if that is from a Secret. */
-export type Inquiry = CheckContext & { readonly pod: Pod; readonly secretLabel?: string | undefined };
+export type Inquiry = CheckContext & {
+  readonly pod: Pod;
+  readonly secretLabel?: string | undefined;
+  /** Set if the resolver has not tried the name with its search path. */
+  readonly isUnsearched?: boolean | undefined;
+};
 
 export interface NetworkCause {
   readonly because: Phrase;
@@ -154,7 +167,7 @@ export function retarget(
   const fix =
     free.length === 1
       ? setTargetPort(service, port, free[0])
-      : advise`set ${field} of ${formatObject(ref)} to ${say`one of ${formatList(free)}`}`;
+      : editing(ref, advise`set ${field} of ${formatObject(ref)} to ${say`one of ${formatList(free)}`}`);
   return ifSo(say`unless the pods should serve port ${port.targetPort}`, fix);
 }
 

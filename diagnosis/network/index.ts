@@ -1,5 +1,6 @@
 /** Explains a failed lookup or connection. The record has the reason, and the current objects add the values and the fix. */
 
+import { formatLabels } from "../../api/kinds/printing.js";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { type Phrase, type PhraseValue, say } from "../../client/explanations/phrase.js";
@@ -105,6 +106,12 @@ export function explainRefusedConnection(inquiry: ServiceInquiry, attempt: Refus
   return explainClosedPort(inquiry, connection, refusal);
 }
 
+/** A selector that is too wide can lead a client to itself. */
+function describeOwnEndpoint({ pod }: ServiceInquiry, service: Service | undefined, address: string): Phrase[] {
+  const selector = service && address === pod?.status?.podIP && selectorOf(service);
+  return selector ? [say`the Service selects ${formatLabels(selector)}, which the client's own pod has`] : [];
+}
+
 export function explainClosedPort(
   inquiry: ServiceInquiry,
   { port, server, service }: Connection,
@@ -118,7 +125,7 @@ export function explainClosedPort(
   const open = server ? inquiry.findListeners(server.metadata.uid ?? "", closed) : refusal.open;
   // The real server may open more ports than the simulated one.
   if (!open?.length) {
-    if (!server) return { because };
+    if (!server) return { because, facts: describeOwnEndpoint(inquiry, service, address) };
     const cause = isPodReady(server) ? { because } : blame(inquiry, topWorkloadOf(inquiry.informers, server), because);
     return { ...cause, facts: describeProcessSockets(inquiry, server) };
   }
@@ -160,7 +167,7 @@ export function explainFailure(inquiry: Inquiry, failure: NetworkFailure): Netwo
   const shownHost = maskHost(informers, pod, host, config);
   const secretLabel = shownHost === host ? undefined : host.toLowerCase().split(".")[0];
   if (port === undefined) {
-    const masked = { ...inquiry, secretLabel };
+    const masked = { ...inquiry, secretLabel, isUnsearched: refusal.reason === "noName" && refusal.isUnsearched };
     const cause = refusal.reason === "noName" ? explainName(masked, host) : explainOutage(masked, host, refusal);
     return { what: say`the lookup of ${shownHost}`, ...cause };
   }

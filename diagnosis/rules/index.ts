@@ -18,6 +18,7 @@ import type { CheckContext, CheckRule } from "../context.js";
 import type { RawFinding } from "../findings/finding.js";
 import { ignoredCodesOf, isIgnored } from "../findings/ignored.js";
 import type { PhraseTranslator } from "../findings/sentence.js";
+import { checkWrittenEndpoints } from "../network/written-endpoints.js";
 import { type CheckSubject, listTopObjects, ownerOf, subjectOf, WORKLOADS } from "../objects/workloads.js";
 import { CUSTOM_GROUPS, findCustomResource, listCustom } from "../references/custom-kinds.js";
 import { rbac } from "../refusals/api.js";
@@ -44,7 +45,7 @@ import { checkRestarts } from "./restarts.js";
 import { checkRewriteTarget } from "./rewrites.js";
 import { checkServiceNames } from "./service-names.js";
 import { checkAlias, checkGoverningService } from "./services.js";
-import { checkSharedClaims } from "./shared-claims.js";
+import { checkReleasesOfClaim, checkSharedClaims } from "./shared-claims.js";
 import { checkSharedDumps } from "./shared-dumps.js";
 import { checkSimulatedNeighbours } from "./simulated-images.js";
 import { checkSkipped } from "./skipped.js";
@@ -90,9 +91,12 @@ const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: 
   ...[...WORKLOADS].map(([kind, resource]) => [kind, { resource, rules: WORKLOAD_RULES }] as const),
   [
     "PersistentVolumeClaim",
-    { resource: PERSISTENT_VOLUME_CLAIMS, rules: [checkClaim, checkBoundClaim, checkFormerVolume] },
+    {
+      resource: PERSISTENT_VOLUME_CLAIMS,
+      rules: [checkClaim, checkBoundClaim, checkFormerVolume, checkReleasesOfClaim],
+    },
   ],
-  ["Service", { resource: SERVICES, rules: [checkAlias, checkTargetPorts, checkServedPorts] }],
+  ["Service", { resource: SERVICES, rules: [checkAlias, checkWrittenEndpoints, checkTargetPorts, checkServedPorts] }],
   ["Ingress", { resource: INGRESSES, rules: [checkIngressNginx, checkRewriteTarget, checkProxyRefusals] }],
   ["PodDisruptionBudget", { resource: POD_DISRUPTION_BUDGETS, rules: [checkDisruptionBudget] }],
   ["NetworkPolicy", { resource: NETWORK_POLICIES, rules: [] }],

@@ -12,7 +12,9 @@ import { ApiError, isNotFound } from "../../server/errors.js";
 import { explainAbsentAddon } from "../built-ins/absent-addons.js";
 import { explainMissingBuiltIn } from "../built-ins/objects.js";
 import { findChains } from "../causes/index.js";
+import { findOwnOrIndirectChains } from "../causes/indirect.js";
 import { describeClockHint } from "../causes/timers.js";
+import { describeChanges, findLastChanges } from "../changes/index.js";
 import type { CheckContext } from "../context.js";
 import { listWarningsFor, withErasureWarnings } from "../erasures/warnings.js";
 import type { Advice } from "../findings/advice.js";
@@ -24,11 +26,12 @@ import { adviseOnPlaceholders } from "../rules/simulated-images.js";
 import { passGate } from "../storage/gate.js";
 import { describeLeftStorage, summarizeStorage } from "../storage/summary.js";
 import { stateCauses, toReason } from "./causes.js";
+import { describeDrain } from "./drains.js";
 import { collectFindings } from "./findings.js";
 import { isNamesake } from "./idle.js";
 import { describeRealContainers } from "./real-remarks.js";
 import { describeRefusals, describeSetup } from "./remarks.js";
-import { formatAnswer, isUntroubled } from "./text.js";
+import { classifyTrouble, formatAnswer, isUntroubled } from "./text.js";
 import type { Explanation, Question } from "./types.js";
 
 export type { Explanation } from "./types.js";
@@ -85,7 +88,7 @@ async function ask(
   const translate = translatorFor(context, await loadTranslator(language));
   const ref: NamedObject = { kind: kind.kind, ...(namespace ? { namespace } : {}), name };
   // The journal knows objects only by the names of their kinds.
-  const ownChains = findChains(context, ref).filter(
+  const ownChains = findOwnOrIndirectChains(context, ref).filter(
     ({ by }) => !isNamesake(kind) || by === "garbage-collector-controller",
   );
 
@@ -130,14 +133,26 @@ export async function explain(
   // The cause of a full claim has its usage.
   const storageLines = (storage?.lines ?? []).filter((line) => !causes.some(({ message }) => message.includes(line)));
 
+  const trouble = classifyTrouble(question, { causes, placed });
+  const isFailing = trouble === "failure";
+  const isInTrouble = stored && (trouble || refusals.length > 0);
+  const history = isInTrouble ? findLastChanges(context, { kind, subject: stored, chains, isFailing }) : undefined;
+  const [lastChange, ...earlierChanges] = history?.changes ?? [];
+  const changeLines = history ? describeChanges(history, ref.namespace, now) : [];
+  const drain = describeDrain(question);
+  const setup = describeSetup(question, causes);
+
   const text = formatAnswer(question, {
     causes,
     placed,
     clockHint,
+    lastChange: changeLines.at(0),
     remarks: [
+      ...drain,
+      ...changeLines.slice(1),
       ...storageLines.map(verbatim),
       ...describeUrls(access, isUntroubled(question, placed)),
-      ...describeSetup(question, causes),
+      ...setup,
       ...otherFaults.slice(0, MAX_OTHER_FAULTS),
     ],
     aboutPods: [
@@ -153,10 +168,13 @@ export async function explain(
     ...withoutEmpty({
       causes: causes.map(({ root, ...cause }) => ({ ...cause, ...(root.isFailure && { isFailure: true as const }) })),
     }),
+    ...(lastChange && { lastChange }),
+    ...withoutEmpty({ earlierChanges }),
     reasons: chains.map((chain) => toReason(question, chain)),
     ...withoutEmpty({
       skipped: placed.flatMap(({ role, finding }) => (role === "skipped" ? finding.message : [])),
       refusals,
+      remarks: [...changeLines, ...drain, ...setup].map(toLine),
       findings,
       details: real.details.map(toLine),
       urls: access.urls,

@@ -1,5 +1,6 @@
 import type { Kind } from "../../api/kinds/kind.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
+import type { PastChange } from "../changes/types.js";
 import type { CheckContext } from "../context.js";
 import type { Finding } from "../findings/finding.js";
 import type { FixStep } from "../findings/fix-steps.js";
@@ -75,12 +76,21 @@ export interface Explanation {
     /** The lines with the error from the log of the container that failed. */
     readonly log?: readonly string[];
   }[];
+  /**
+   * If the object has worked and now fails: the last change before the failure, among the objects that it depends on. That
+   * need not be the cause. Omitted if the cluster's history does not reach that far.
+   */
+  readonly lastChange?: PastChange;
+  /** Up to three changes before `lastChange`, since the object last became ready. The latest comes first. */
+  readonly earlierChanges?: readonly PastChange[];
   /** What the object is waiting for. */
   readonly reasons: readonly Reason[];
   /** A sentence for each command in the object's pods that was not really run. Omitted if there is none. */
   readonly skipped?: readonly string[];
   /** What has failed in the object's ready or completed containers, its proxy or its clients, unless it is a finding. Facts are on further lines. */
   readonly refusals?: readonly string[];
+  /** The lines of `text` about the last changes, about what holds up a drain, and about how the object is set up. */
+  readonly remarks?: readonly string[];
   /** What `mockube check` would report for the object right now. Omitted if there is nothing. */
   readonly findings?: readonly Finding[];
   /** What `text` leaves out for ready pods with real images: mounts, variables, past probe failures and further logs. */

@@ -1,0 +1,25 @@
+export const KOREAN_CHANGES: Readonly<Record<string, string>> = {
+  "{0} is ready, but cordoned, so it gets no new pods":
+    "{0}은(는) 준비되었지만 cordon 상태여서 새 파드를 받지 않습니다",
+  "a drain cannot evict {0}: {1}": "드레인으로 {0}을(를) 축출할 수 없습니다: {1}",
+  "the budgets {0} all select it, and an eviction allows only one":
+    "PodDisruptionBudget {0}이(가) 모두 이 파드를 선택하지만, 축출에는 하나만 허용됩니다",
+  "a drain waits for {0}, which has the finalizer {1}": "드레인은 파이널라이저 {1}이(가) 있는 {0}을(를) 기다립니다",
+  "a drain waits for {0}, which is terminating": "드레인은 종료 중인 {0}을(를) 기다립니다",
+  "{0} more pods hold up a drain": "파드 {0}개가 더 드레인을 막고 있습니다",
+  "last change before the failure: {0}": "실패하기 전의 마지막 변경: {0}",
+  "last change before requests began to fail: {0}": "요청이 실패하기 시작하기 전의 마지막 변경: {0}",
+  "earlier change: {0}": "그 전의 변경: {0}",
+  "{0}; before that, {1}": "{0}. 그 전에는 {1}",
+  "{0} was created {1}": "{0}이(가) {1} 생성되었습니다",
+  "{0} was deleted {1}": "{0}이(가) {1} 삭제되었습니다",
+  "{0} was changed {1}: {2}": "{0}이(가) {1} 변경되었습니다: {2}",
+  "{0} ago ({1} UTC)": "{0} 전({1} UTC)에",
+  "{0} by {1}": "{0} {1}에 의해",
+  "the uninstall of Helm release {0}": "Helm 릴리스 {0}의 제거",
+  "{0} removed": "{0} 제거",
+  "{0} added": "{0} 추가",
+  "{0} set to {1}": "{0}을(를) {1}(으)로 설정",
+  "{0} from {1} to {2}": "{0}을(를) {1}에서 {2}(으)로",
+  "{0}, and {1} more fields": "{0} 외 필드 {1}개",
+};
