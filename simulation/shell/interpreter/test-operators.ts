@@ -18,6 +18,8 @@ const STANDARD_STREAMS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"];
 function typeAt(process: Process, path: string): FileType | undefined {
   const number = Number(/^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path)?.[1] ?? STANDARD_STREAMS.indexOf(path));
   if (number < 0) {
+    // These devices can be opened even without a /dev.
+    if (/^\/dev\/(?:null|zero|u?random|tty)$/.test(path)) return "c";
     const stat = statOf(process, path);
     return stat && fileTypeOf(stat);
   }
