@@ -63,6 +63,7 @@ function formatRequestedDate(process: Process): string {
   const outputFormat = formatFromOptions(options) ?? format.slice("+".length);
   // Whether BusyBox has nanoseconds depends on how it was built.
   if (/%\d*N/.test(outputFormat.replaceAll("%%", ""))) refuseInApplet(process, "%N");
+  if (ms % 1 !== 0 && /%[4-9]?N/.test(outputFormat)) refuse("a time finer than milliseconds");
   return `${strftime(outputFormat, ms, zone)}\n`;
 }
 

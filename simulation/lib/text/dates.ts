@@ -153,7 +153,6 @@ export function strftime(format: string, ms: number, rules = UTC): string {
   // The flag `-` removes padding, `_` pads with spaces, and `^` uppercases. The modifiers `E` and `O` are ignored.
   return expanded.replace(/%(:+z|[-_0^#]?\d*[EO]?([a-zA-Z%]))/g, (match, spec: string, letter: string) => {
     if (spec === ":z") return formatOffset(zone).replace(/(..)$/, ":$1");
-    if (letter === "N" && ms % 1 !== 0 && !/^[1-3]N$/.test(spec)) refuse("a time finer than milliseconds");
     if (/^[1-9]N$/.test(spec)) return String(DIRECTIVES.N(date, zone)).slice(0, Number(spec[0]));
     if (/[:#q]|[1-9]\d*[a-z]/i.test(spec)) refuse(`the date format ${match}`);
     if (!Object.hasOwn(DIRECTIVES, letter)) return match;

@@ -79,7 +79,7 @@ export const parseDate: DateParser = (text, now, zone) => {
   return time === undefined && mayBeValid ? refuse(`the date '${text}'`) : time;
 };
 
-/** Digits beyond milliseconds stay as a fraction, which `%N` refuses to show. */
+/** Digits beyond milliseconds stay as a fraction, which `date` refuses to show. */
 function toMilliseconds(seconds: string): number {
   const ms = Number(`${seconds.replace(",", ".")}e3`);
   return Number.isInteger(ms) ? ms : Math.floor(ms) + 0.5;

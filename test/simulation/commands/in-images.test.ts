@@ -139,6 +139,7 @@ describe("file commands", () => {
       "echo abc | dd ibs=2 of=a status=noxfer 2>&1",
       "2+0 records in\n0+1 records out\n",
     ],
+    ["compare a file with a finer time", DEBIAN, "touch -d @1.0000005 a; echo b | diff -u a - | tail -1", "+b\n"],
     ["report a loop of links", DEBIAN, "ln -s a a; find -L . > /dev/null; echo $?", "1\n"],
   ]);
 });
