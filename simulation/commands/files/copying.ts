@@ -6,8 +6,10 @@ import { mayChangeOwners } from "../../files/capabilities.js";
 import type { Handle, ProcessFiles } from "../../files/files.js";
 import type { Stat } from "../../files/node.js";
 import type { Process } from "../../kernel/program.js";
+import { isApplet } from "../../lib/command-line/applets.js";
 import { printErrorAndReturn, reportWriteError, tryOrReport } from "../../lib/command-line/complain.js";
 import { refuse } from "../../lib/command-line/options.js";
+import { fileTypeOf } from "../../lib/text/modes.js";
 import { type FolderVisit, visitFolder } from "./loops.js";
 
 const CHUNK_BYTES = 262_144;
@@ -117,6 +119,18 @@ async function copyFile(
   return 0;
 }
 
+async function copySpecialFile(process: Process, to: string, stat: Stat, options: CopyFileOptions): Promise<number> {
+  const { files } = process;
+  if (!stat.pipe) refuse("copying a device or a socket");
+  const isCreated = await tryOrReport(process, `can't create '${to}'`, () => {
+    if (lstatIfExists(files, to)) files.remove(to);
+    files.makePipe(to, stat.mode);
+    preserveAttributes(files, to, stat, options);
+    return true;
+  });
+  return isCreated ? 0 : 1;
+}
+
 /** Whether `path` is inside `folder`, or is the folder itself. The path need not exist yet. */
 function isBelow(files: ProcessFiles, path: string, folder: string): boolean {
   // Check the path itself if it exists, and otherwise its parent.
@@ -195,10 +209,17 @@ export async function copy(process: Process, from: string, to: string, options: 
   const isSameFile =
     existing && files.kind(to) && files.stat(to).inode === stat.inode && files.real(to) === files.real(from);
   if (isSameFile) return printErrorAndReturn(process, `'${from}' and '${to}' are the same file`, 1);
-  if (existing && (options.noClobber || (options.onlyIfNewer && existing.modified >= stat.modified))) return 0;
+  // BusyBox compares whole seconds.
+  const toTime = ({ modified }: Stat): number => (isApplet(process) ? Math.floor(modified / 1000) : modified);
+  if (existing && (options.noClobber || (options.onlyIfNewer && toTime(existing) >= toTime(stat)))) return 0;
 
   await options.onCopied?.(from, to);
-  if (stat.kind === "file" && !options.link) return copyFile(process, from, to, stat, options);
+  if (stat.kind === "file" && !options.link) {
+    // A recursive copy makes another file of the same type, where a plain one reads the source.
+    if (options.recursive && fileTypeOf(stat) !== "f") return copySpecialFile(process, to, stat, options);
+    if (stat.pipe || (existing && files.kind(to) && files.stat(to).pipe)) refuse("copying through a named pipe");
+    return copyFile(process, from, to, stat, options);
+  }
   const isCreated = await tryOrReport(
     process,
     `can't create ${options.link === "hard" ? "link" : "symlink"} '${to}'`,

@@ -2,7 +2,7 @@ import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { printError } from "../../lib/command-line/complain.js";
-import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
+import { type CommandOptions, readOptions, refuse, UsageError } from "../../lib/command-line/options.js";
 import { join } from "./copying.js";
 
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
@@ -13,8 +13,9 @@ const BUSYBOX_MIN_XS = 6;
 /** Returns the template with its folder, such as `/tmp/tmp.XXXXXX`. */
 function resolveTemplate({ files, env }: Process, options: CommandOptions): string {
   const [template] = options.operands;
-  const folder = options.value("p") ?? env.get("TMPDIR") ?? "/tmp";
+  const folder = options.value("p") ?? (env.get("TMPDIR") || "/tmp");
   if (template === undefined) return join(folder, `tmp.${"X".repeat(isGnu(files) ? 10 : 6)}`);
+  if (template.startsWith("/") && (options.has("p") || options.has("t"))) refuse("an absolute template in a folder");
   return options.has("p") || options.has("t") ? join(folder, template) : template;
 }
 
@@ -49,7 +50,10 @@ async function createAndPrint(
 }
 
 export const mktemp: Program = async (process) => {
-  const options = readOptions(process.args, "d,directory q,quiet u,dry-run p,tmpdir: t");
+  // Without a value, `--tmpdir` means the default folder.
+  const args = process.args.map((word) => (word === "--tmpdir" ? "-t" : word));
+  const options = readOptions(args, "d,directory q,quiet u,dry-run p,tmpdir: t");
+  if (options.has("p") && options.has("t") && process.env.get("TMPDIR")) refuse("-p with -t and TMPDIR");
   const pathTemplate = resolveTemplate(process, options);
   const [, prefix, trailingXs = ""] = /^(.*?)(X*)$/s.exec(pathTemplate) ?? [];
   const withGnu = isGnu(process.files);

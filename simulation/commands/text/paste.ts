@@ -1,6 +1,15 @@
-import type { Process, Program } from "../../kernel/program.js";
+import type { Process, Program, ProgramInput } from "../../kernel/program.js";
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { readOptions } from "../../lib/command-line/options.js";
-import { BufferedOutput, eachLine, requireInput, toBinaryString } from "../../lib/io/bytes.js";
+import {
+  BufferedOutput,
+  filterInput,
+  fromBytes,
+  requireInput,
+  type TextFilter,
+  toBinaryString,
+} from "../../lib/io/bytes.js";
+import { inputFromChunks, NEWLINE, readChunks } from "../../lib/io/streams.js";
 import { decodeSedEscapes } from "../../lib/regex/replace.js";
 
 /** Splits the value of `-d` into single characters. `\0` means no delimiter. */
@@ -25,31 +34,55 @@ type PasteLayout = (
 const pasteSerially: PasteLayout = async (process, paths, delimiters, output) => {
   for (const path of paths) {
     let column = 0;
-    for await (const line of eachLine(process, requireInput(process, path))) {
-      await output.add(delimiterBefore(column, delimiters) + line);
-      column++;
-    }
+    const filter: TextFilter = {
+      add: (text, startsLine) => (startsLine ? delimiterBefore(column++, delimiters) : "") + text,
+      endLine: () => "",
+    };
+    await filterInput(requireInput(process, path), filter, output);
+    if (column === 0) refuseInApplet(process, "an empty file");
     await output.add("\n");
   }
 };
 
-/** Prints each file as one column. */
+/** Prints the next line without its newline, as it arrives. At the end of the input, it does not even print `prefix`. */
+async function copyLine(input: ProgramInput, prefix: string, output: BufferedOutput): Promise<boolean> {
+  let hasLine = false;
+  for await (const bytes of readChunks(input)) {
+    const end = bytes.indexOf(NEWLINE);
+    if (end >= 0) input.unread(bytes.subarray(end + 1));
+    await output.add((hasLine ? "" : prefix) + fromBytes(end < 0 ? bytes : bytes.subarray(0, end)));
+    hasLine = true;
+    if (end >= 0) break;
+  }
+  return hasLine;
+}
+
+/** Prints each file as one column. The operands `-` take the lines of standard input in turn. */
 const pasteSideBySide: PasteLayout = async (process, paths, delimiters, output) => {
-  // All `-` operands share one reader, so they take lines of standard input in turn.
-  const stdin = paths.includes("-") ? eachLine(process, process.stdin) : undefined;
-  const inputs = paths.map((path) => (path === "-" && stdin ? stdin : eachLine(process, requireInput(process, path))));
+  const inputs = paths.map((path) => inputFromChunks(readChunks(requireInput(process, path))));
+  const stdin = inputs[paths.indexOf("-")];
   for (;;) {
-    const lines: (string | undefined)[] = [];
-    for (const input of inputs) lines.push((await input.next()).value);
-    if (lines.every((line) => line === undefined)) break;
-    const cells = lines.map((line, column) => delimiterBefore(column, delimiters) + (line ?? ""));
-    await output.add(`${cells.join("")}\n`);
+    let lineCount = 0;
+    // The delimiters wait for a line, because no row is printed once all files have ended.
+    let pending = "";
+    for (const [column, path] of paths.entries()) {
+      pending += delimiterBefore(column, delimiters);
+      const hasLine = await copyLine(path === "-" ? stdin : inputs[column], pending, output);
+      if (!hasLine) continue;
+      pending = "";
+      lineCount++;
+    }
+    if (lineCount === 0) return;
+    if (lineCount < paths.length) refuseInApplet(process, "columns of different lengths");
+    await output.add(`${pending}\n`);
+    await process.turn();
   }
 };
 
 export const paste: Program = async (process) => {
   const options = readOptions(process.args, "d,delimiters: s,serial");
   const delimiters = parseDelimiters(options.value("d") ?? "\t");
+  if (options.value("d") === "") refuseInApplet(process, "an empty list of delimiters");
   const paths = options.operands.length > 0 ? options.operands : ["-"];
   const output = new BufferedOutput(process.stdout);
   if (options.has("s")) await pasteSerially(process, paths, delimiters, output);

@@ -1,11 +1,13 @@
 import { WriteError } from "../../errors.js";
 import type { Program, ProgramOutput } from "../../kernel/program.js";
+import { refuseInApplet } from "../../lib/command-line/applets.js";
 import { forEachOperand, reportWriteError } from "../../lib/command-line/complain.js";
 import { readOptions } from "../../lib/command-line/options.js";
 import { openOutputFile } from "../../lib/io/streams.js";
 
 export const tee: Program = async (process) => {
   const options = readOptions(process.args, "a,append i,ignore-interrupts");
+  if (options.operands.includes("-")) refuseInApplet(process, "the operand -");
   if (options.has("i")) process.on("INT", "ignore");
   const { checkpoint } = process;
   const resumed = checkpoint?.takeProgress<number>();

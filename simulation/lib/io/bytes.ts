@@ -2,13 +2,15 @@
  * Input and output helpers for the text commands. They hold data in binary strings, which have one character per byte
  * as in the C locale, so that all bytes are preserved. File names are normal strings.
  */
+
 import { OutOfMemory } from "../../errors.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../kernel/program.js";
+import { refuseInApplet } from "../command-line/applets.js";
 import { tryOrFail } from "../command-line/complain.js";
-import { type CommandOptions, UsageError } from "../command-line/options.js";
+import { type CommandOptions, refuse, UsageError } from "../command-line/options.js";
 import { Allocation, STRING_OVERHEAD } from "../process/memory.js";
 import { ChunkBuffer } from "./chunk-buffer.js";
-import { eachInput, NEWLINE, openInput } from "./streams.js";
+import { eachInput, NEWLINE, openInput, readChunks, readLine } from "./streams.js";
 
 export const toBytes = (text: string): Buffer => Buffer.from(text, "latin1");
 export const fromBytes = (bytes: Uint8Array): string =>
@@ -30,6 +32,25 @@ export interface Lines {
   readonly endsWithNewline: boolean;
 }
 
+/** Up to this length, a command may wait for the end of a line where the real one goes on. */
+const MAX_AWAITED_LENGTH = 256 * 1024;
+
+/** BusyBox also ends a line at NUL, so it keeps up with `/dev/zero`. `length` is that of the line so far. */
+export function checkUnfinishedLine(process: Process, length: number, lastPart: string): void {
+  if (length > MAX_AWAITED_LENGTH && lastPart.includes("\0")) refuseInApplet(process, "NUL in a long line");
+  if (length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+}
+
+/** Yields lines for a command whose real version reads word by word, and so needs no end of a line. */
+export async function* eachShortLine(process: Process, input: ProgramInput): AsyncGenerator<string> {
+  for (;;) {
+    const line = await readLine(process, input, MAX_AWAITED_LENGTH);
+    if (!line) return;
+    if (line.length > MAX_AWAITED_LENGTH) refuse("such a long line");
+    yield fromBytes(line).replace(/\n$/, "");
+  }
+}
+
 /** Yields non-empty batches of lines as they arrive. */
 export async function* lineBatches(process: Process, input: ProgramInput, terminator = "\n"): AsyncGenerator<Lines> {
   const partialLine = new ChunkBuffer(process);
@@ -43,7 +64,7 @@ export async function* lineBatches(process: Process, input: ProgramInput, termin
         if (lastTerminator === text.length - 1) continue;
       }
       partialLine.add(bytes.subarray(lastTerminator + 1));
-      if (partialLine.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+      checkUnfinishedLine(process, partialLine.length, text);
     }
     if (partialLine.length > 0) yield { lines: [fromBytes(partialLine.take())], endsWithNewline: false };
   } finally {
@@ -85,6 +106,36 @@ export async function mapLines(
       await process.stdout.write(toBytes(lines.map(transform).join("\n") + (endsWithNewline ? "\n" : "")));
   });
 }
+
+/** Changes text as it arrives, so that it needs no end of a line. */
+export interface TextFilter {
+  /** Returns the output for a part of a line, which has no newline. `startsLine` is set for a line's first part. */
+  add(text: string, startsLine: boolean): string;
+  /** Returns the rest of a line's output, with its newline. Only the last line of a file may have had none. */
+  endLine(newline: "\n" | ""): string;
+}
+
+/** Prints an input through a filter. Unlike `mapLines`, it keeps up with a line that never ends. */
+export async function filterInput(input: ProgramInput, filter: TextFilter, output: BufferedOutput): Promise<void> {
+  let isInLine = false;
+  for await (const bytes of readChunks(input)) {
+    const parts = fromBytes(bytes).split("\n");
+    for (const [i, part] of parts.entries()) {
+      const endsLine = i < parts.length - 1;
+      if (part === "" && !endsLine) break;
+      const pendingWrite = output.add(filter.add(part, !isInLine) + (endsLine ? filter.endLine("\n") : ""));
+      if (pendingWrite) await pendingWrite;
+      isInLine = !endsLine;
+    }
+    await output.flush();
+  }
+  if (isInLine) await output.add(filter.endLine(""));
+  await output.flush();
+}
+
+/** Prints each file through a filter, and reports errors as `eachFile` does. */
+export const filterText = (process: Process, paths: readonly string[], filter: TextFilter): Promise<number> =>
+  eachFile(process, paths, (input) => filterInput(input, filter, new BufferedOutput(process.stdout)));
 
 /** Reads all lines of an input. They are charged to the process's memory until it exits or `memory` is freed. */
 export async function readLines(

@@ -20,9 +20,13 @@ interface CommandMeaning {
 }
 
 function lookUpCommand(shell: Shell, name: string): CommandMeaning | undefined {
-  const alias = shell.aliases.get(name);
+  const isKeyword = isReservedWord(name, shell.isDash);
+  const usesAliases = shell.isBash
+    ? shell.isInInteractiveSession || shell.shoptOptions.has("expand_aliases")
+    : !isKeyword;
+  const alias = usesAliases ? shell.aliases.get(name) : undefined;
   if (alias !== undefined) return { kind: "alias", text: alias };
-  if (isReservedWord(name, shell.isDash)) return { kind: "keyword", text: name };
+  if (isKeyword) return { kind: "keyword", text: name };
   if (shell.functions.has(name)) return { kind: "function", text: name };
   if (findBuiltin(shell.dialect, name)) return { kind: "builtin", text: name };
   return lookUpFile(shell, name);
@@ -31,9 +35,10 @@ function lookUpCommand(shell: Shell, name: string): CommandMeaning | undefined {
 function lookUpFile(shell: Shell, name: string): CommandMeaning | undefined {
   const { files } = shell.process;
   let path = tryCall(() => resolveExecutablePath(files, name, shell.get("PATH")));
-  // Bash falls back on a file that is not executable, and dash accepts any path that exists.
+  // Bash falls back on a file that is not executable, and ash takes the first one. Dash and ash accept any path that exists.
   if (shell.isBash) path ??= findFileInPath(shell, name);
-  else if (shell.isDash && name.includes("/") && files.kind(name)) path = name;
+  else if (name.includes("/") && files.kind(name)) path = name;
+  else if (!shell.isDash) path = findFileInPath(shell, name) ?? path;
   return path === undefined ? undefined : { kind: "file", text: path };
 }
 
@@ -50,7 +55,13 @@ function describeCommand({ isBash, isDash }: Shell, { kind, text }: CommandMeani
 
 const notFoundStatus = (shell: Shell): number => (shell.isBash ? 1 : 127);
 
-export const type: ShellBuiltin = async (shell, args) => {
+/** Ash answers these options as `command -v` does. */
+export const type: ShellBuiltin = (shell, args) =>
+  shell.dialect === "ash" && /^-[tpP]$/.test(args[1] ?? "")
+    ? printResolvedNames(shell, args.slice(2))
+    : describeNames(shell, args);
+
+const describeNames: ShellBuiltin = async (shell, args) => {
   const option = args.find((arg) => /^-(?![tpP]$)/.test(arg) && arg !== "--");
   if (option) throw unsimulatedError(`option ${option}`);
   const printsKindOnly = args.includes("-t");
@@ -94,6 +105,9 @@ async function printResolvedNames(shell: Shell, operands: readonly string[]): Pr
  */
 export const command: ShellBuiltin = async (shell, args) => {
   const [option] = args.slice(1);
+  const hasRelativePath = (name: string): boolean => lookUpFile(shell, name)?.text.startsWith("/") === false;
+  if (option === "-V" && shell.isBash && args.slice(2).some(hasRelativePath))
+    throw unsimulatedError("-V for a relative path");
   if (option === "-V") return type(shell, ["type", ...args.slice(2)]);
   if (option === "-v") return printResolvedNames(shell, args.slice(2));
 

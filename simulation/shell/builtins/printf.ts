@@ -3,10 +3,10 @@ import type { Process } from "../../kernel/program.js";
 import { runPausable } from "../../kernel/scheduling/turns.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { TextBuilder } from "../../lib/io/builder.js";
-import { parseTimeZone, strftime } from "../../lib/text/dates.js";
+import { strftime } from "../../lib/text/dates.js";
 import { decode, encode } from "../../lib/text/encoding.js";
 import { formatNumber, MAX_WIDTH } from "../../lib/text/format.js";
-import { unsimulatedError } from "../errors.js";
+import { findTimeZone } from "../../lib/text/time-zones.js";
 import { type Dialect, forDialect, type PerDialect } from "../syntax/dialect.js";
 import { expandEscapes, quoteControlCharacters } from "../syntax/escapes.js";
 
@@ -20,6 +20,8 @@ const DIRECTIVE =
 interface PrintfContext {
   readonly process: Process;
   readonly dialect: Dialect;
+  /** The shell whose way of reading numbers applies, if it is another one. */
+  readonly numberDialect?: Dialect;
   readonly env: ReadonlyMap<string, string>;
   printError(words: PerDialect<string>): Promise<void>;
 }
@@ -68,9 +70,8 @@ const badNumber = (value: string, hasNumericPrefix: boolean): PerDialect<string>
 /** Formats a Unix time for bash's `%(format)T`. A missing or negative value means the current time. */
 function formatDate(format: string, value: string | undefined, { process, env }: PrintfContext): string {
   const seconds = Number(value ?? "-1") || 0;
-  const zone = env.get("TZ") ?? "";
-  if (!/^$|UTC|GMT|\d/.test(zone)) throw unsimulatedError(`the time zone ${zone}`);
-  const text = strftime(format || "%X", seconds < 0 ? process.dateNow() : seconds * 1000, parseTimeZone(zone));
+  const zone = findTimeZone(process, env.get("TZ"));
+  const text = strftime(format || "%X", seconds < 0 ? process.dateNow() : seconds * 1000, zone);
   // Bash formats into a buffer of this size.
   return text.length < 128 ? text : "";
 }
@@ -169,7 +170,7 @@ class PrintfFormatter {
   private appendNextArgument(directive: FormatDirective): void {
     const next = this.remainingArgs.pop();
     const value = directive.letter === "b" ? this.expand(next ?? "", "argument") : next;
-    this.text.add(formatDirective(directive, value, this.errors, this.context.dialect));
+    this.text.add(formatDirective(directive, value, this.errors, this.context.numberDialect ?? this.context.dialect));
   }
 }
 
@@ -207,7 +208,9 @@ function formatDirective(
   if (letter === "c") return padded(firstBytes(value || "\0", 1), flags, width);
   if (flags.includes("#") && /[aefg]/i.test(letter)) errors.push(notSimulatedMessage(`the flag # of %${letter}`));
   if (letter === "q") return padded(shellQuote(value ?? ""), flags, width);
-  const number = "diouxX".includes(letter) ? parseIntegerArg(value, errors, dialect) : parseFloatArg(value, errors);
+  const number = "diouxX".includes(letter)
+    ? parseIntegerArg(value ?? "", errors, dialect)
+    : parseFloatArg(value, errors);
   const precisionSpec = hasPrecision ? `.${precision}` : "";
   const leftAlignFlag = (width ?? 0) < 0 ? "-" : "";
   const widthSpec = Math.abs(width ?? 0) || "";
@@ -221,9 +224,9 @@ function parseFloatArg(text: string | undefined, errors: PerDialect<string>[]): 
   return Number(numericPrefix?.replace(/inf/i, "Infinity") ?? 0);
 }
 
-function parseIntegerArg(text: string | undefined, errors: PerDialect<string>[], dialect: Dialect): bigint {
-  const trimmed = text?.trimStart() ?? "";
-  if (text === undefined || (trimmed === "" && dialect !== "ash")) return 0n;
+function parseIntegerArg(text: string, errors: PerDialect<string>[], dialect: Dialect): bigint {
+  const trimmed = text.trimStart();
+  if (trimmed === "" && dialect !== "ash") return 0n;
   // An argument that starts with a quote, such as `'A`, stands for the code of the next character.
   if (/^["']/.test(trimmed)) return BigInt((dialect === "dash" ? encode(trimmed)[1] : trimmed.codePointAt(1)) ?? 0);
   const [, sign, digits] = /^([-+]?)(0[xX][0-9a-fA-F]+|\d+)$/.exec(trimmed) ?? [];

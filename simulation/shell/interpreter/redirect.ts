@@ -5,6 +5,7 @@ import { type Descriptor, noop, readableDescriptor, refCounted } from "../../ker
 import { pipe } from "../../kernel/streams/pipe.js";
 import { Allocation } from "../../lib/process/memory.js";
 import { encode } from "../../lib/text/encoding.js";
+import { fileTypeOf } from "../../lib/text/modes.js";
 import { RedirectionError, ShellError, unsimulatedError } from "../errors.js";
 import { expandBraces } from "../expansion/braces.js";
 import { expandToString, expandWords } from "../expansion/words.js";
@@ -63,7 +64,8 @@ function openTarget(shell: Shell, path: string, operator: string): Descriptor {
   const { process, options } = shell;
   try {
     const isProtected = options.has("noclobber") && /^&?>$/.test(operator) && !path.startsWith("/dev/");
-    if (isProtected && process.files.kind(path) === "file") throw new SystemError("EEXIST");
+    if (isProtected && process.files.kind(path) && fileTypeOf(process.files.stat(path)) === "f")
+      throw new SystemError("EEXIST");
     return open(process, path, flags);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;

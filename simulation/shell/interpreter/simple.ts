@@ -61,7 +61,7 @@ export function* runSimple(shell: Shell, parsed: SimpleCommand, isLast: boolean)
   const { position } = journal;
   const { args, command, shellFunction } =
     journal.begin<ExpandedCommand>() ?? journal.finish(position, yield* expandCommand(shell, parsed));
-  shell.lastArgument = args.at(-1) ?? "";
+  if (!shellFunction) shell.lastArgument = args.at(-1) ?? "";
   if (args.length === 0) return yield* runAssignments(shell, command);
 
   const [name] = args;
@@ -107,6 +107,8 @@ function findUnsimulatedUse(
   // The variable would end with the scope of these assignments.
   if (hasAssignments && shell.functionDepth > 0 && /\b(?:local|declare|typeset)\b/.test(name === "eval" ? next : name))
     return "an assignment before a declaration";
+  if (shell.isBash && assignments.some((assignment) => assignment.name === "SECONDS"))
+    return "SECONDS before a command";
   if (shell.shoptOptions.has("posix") && SPECIAL_BUILTINS.has(name) && (hasAssignments || shell.functions.has(name)))
     return `the special treatment of ${name} with -o posix`;
   // Dash does not split the assignments of a declaration, even if it learns the command's name only now.

@@ -3,7 +3,9 @@ import { mayChangeOwners } from "../../../files/capabilities.js";
 import type { ProcessFiles } from "../../../files/files.js";
 import { isGnu, lookUpId, readGroups, readUsers } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
+import { isApplet } from "../../../lib/command-line/applets.js";
 import { tryOrReport } from "../../../lib/command-line/complain.js";
+import { ENTRY_OVERHEAD } from "../../../lib/process/memory.js";
 import { lstatIfExists, makeHardLink } from "../copying.js";
 import { makeFolders } from "../mkdir.js";
 import type { TarMember } from "./member.js";
@@ -41,17 +43,18 @@ async function createMember(files: ProcessFiles, path: string, member: TarMember
   }
 }
 
-/**
- * Returns a function that extracts one member into the working directory. On failure, that function prints the error
- * and returns false.
- */
-export function createExtractor(
-  process: Process,
-  options: ExtractOptions,
-): (member: TarMember, bytes: Bytes) => Promise<boolean> {
+interface TarExtractor {
+  /** Extracts one member into the working directory. On failure, it prints the error and returns false. */
+  extract(member: TarMember, bytes: Bytes): Promise<boolean>;
+  /** Sets the attributes that had to wait for the contents of their folders. */
+  finish(): void;
+}
+
+export function createExtractor(process: Process, options: ExtractOptions): TarExtractor {
   const { files } = process;
   const users = readUsers(files);
   const groups = readGroups(files);
+  const delayedFolders = new Map<string, TarMember>();
   const restoreAttributes = (path: string, member: TarMember): void => {
     // Symbolic links ("link") and hard links ("join") are left as they were created.
     if (member.kind === "link" || member.kind === "join") return;
@@ -60,6 +63,16 @@ export function createExtractor(
     files.setMode(path, options.keepMode ? member.mode : member.mode & 0o777 & ~files.umask);
     if (options.keepTime) files.setTime(path, member.mtimeMs);
   };
+
+  const restoreOrDelay = (path: string, member: TarMember): void => {
+    if (member.kind === "directory" && isGnu(files)) {
+      process.allocate(path.length + ENTRY_OVERHEAD);
+      delayedFolders.set(path, member);
+    } else restoreAttributes(path, member);
+  };
+  // Unless BusyBox restores modes, it leaves an existing folder as it is.
+  const leavesFolder = (path: string, { kind }: TarMember): boolean =>
+    kind === "directory" && !options.keepMode && isApplet(process) && files.kind(path) === "directory";
 
   const extractTo = async (path: string, member: TarMember, bytes: Bytes): Promise<true> => {
     if (path.split("/").includes("..")) throw new SystemError("EINVAL");
@@ -70,16 +83,23 @@ export function createExtractor(
     const linkTarget = stripComponents(member.linkTarget, options.stripComponents);
     // A file that was archived twice is a link to itself.
     if (member.kind === "join" && linkTarget === path) return true;
+    if (leavesFolder(path, member)) return true;
     const oldKind = member.kind === "directory" ? undefined : lstatIfExists(files, path)?.kind;
     // Remove the existing file first, so that the write does not follow a symlink or change other hard links.
     if (oldKind && !(options.overwrite && oldKind === "file" && member.kind === "file")) files.remove(path);
     if (member.kind === "join") makeHardLink(files, path, linkTarget);
     else await createMember(files, path, member, bytes);
-    restoreAttributes(path, member);
+    restoreOrDelay(path, member);
     return true;
   };
 
-  return async (member, bytes) => {
+  const finish = (): void => {
+    for (const [path, member] of [...delayedFolders].reverse()) {
+      if (lstatIfExists(files, path)?.kind === "directory") restoreAttributes(path, member);
+    }
+  };
+
+  const extract: TarExtractor["extract"] = async (member, bytes) => {
     const path = stripComponents(member.name, options.stripComponents);
     if (path === "" || (options.keepOld && lstatIfExists(files, path))) return true;
     // The kind "join" is a hard link.
@@ -95,4 +115,5 @@ export function createExtractor(
       return false;
     }
   };
+  return { extract, finish };
 }

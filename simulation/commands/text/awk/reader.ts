@@ -1,7 +1,6 @@
-import { OutOfMemory } from "../../../errors.js";
 import type { Process, ProgramInput } from "../../../kernel/program.js";
 import { refuse } from "../../../lib/command-line/options.js";
-import { fromBytes, MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
+import { checkUnfinishedLine, fromBytes } from "../../../lib/io/bytes.js";
 import { Allocation } from "../../../lib/process/memory.js";
 import type { AwkDialect } from "./dialect.js";
 import { hasAnchor } from "./record.js";
@@ -15,7 +14,7 @@ export class RecordReader {
   private readonly memory: Allocation;
 
   constructor(
-    process: Process,
+    private readonly process: Process,
     private readonly input: ProgramInput,
     private readonly dialect: AwkDialect,
   ) {
@@ -40,6 +39,8 @@ export class RecordReader {
   private changeSeparator(separator: string): void {
     if (this.separator === "") refuse("changing an empty RS in the middle of an input");
     if (separator.length > 1 && hasAnchor(separator)) refuse("^ in RS");
+    if (separator.length > 1 && this.dialect.isBusybox && this.dialect.toRegex(separator).test(""))
+      refuse("an RS that matches the empty string");
     this.separator = separator;
   }
 
@@ -75,7 +76,7 @@ export class RecordReader {
         this.text = this.text.slice(this.position) + fromBytes(bytes);
         this.position = 0;
         this.memory.resize(this.text.length);
-        if (this.text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+        checkUnfinishedLine(this.process, this.text.length - bytes.length, fromBytes(bytes));
       }
     }
   }

@@ -4,10 +4,12 @@ import { mayChangeOwners } from "../../../files/capabilities.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process, Program, ProgramOutput } from "../../../kernel/program.js";
 import { runPausable } from "../../../kernel/scheduling/turns.js";
+import { isApplet, refuseInApplet } from "../../../lib/command-line/applets.js";
 import { printError, printErrorAndReturn, withErrorExitCode } from "../../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions } from "../../../lib/command-line/options.js";
 import { readProgram } from "../../../lib/io/bytes.js";
 import { openOutputFile } from "../../../lib/io/streams.js";
+import { fileTypeOf } from "../../../lib/text/modes.js";
 import { hasGuessedSystem, usesUtf8 } from "../scanner.js";
 import { LineSource } from "./lines.js";
 import { SedFiles, SedOutput } from "./output.js";
@@ -59,7 +61,7 @@ async function editInPlace(
   run: (source: LineSource, output: ProgramOutput) => Promise<SedResult>,
 ): Promise<SedResult> {
   const { files } = process;
-  if (files.kind(path) !== "file") {
+  if (!files.kind(path) || fileTypeOf(files.stat(path)) !== "f") {
     if (!files.kind(path)) files.observer?.onChangeOfMissingFile(path);
     await printError(
       process,
@@ -99,11 +101,17 @@ const readDialect = (process: Process, { has }: CommandOptions, isGnuSed = isGnu
   escapes: "sed",
   hasUtf8Locale: usesUtf8(process),
   isGnu: isGnuSed,
+  isApplet: isApplet(process),
   isStrict: isGnuSed && !hasGuessedSystem(process),
   followsPosix: has("posix") || (isGnuSed && process.env.has("POSIXLY_CORRECT")),
   lacksExtensions: has("posix"),
   terminator: has("z") ? "\0" : "\n",
 });
+
+function refuseAppletQuirks(process: Process, { has }: CommandOptions, paths: readonly string[]): void {
+  if (has("e") && has("f")) refuseInApplet(process, "both -e and -f");
+  if (paths.length > 1 && paths.includes("-")) refuseInApplet(process, "standard input among files");
+}
 
 export const sed: Program = withErrorExitCode(1, async (process) => {
   const { args, suffix } = extractBackupSuffix(process.args);
@@ -120,6 +128,7 @@ export const sed: Program = withErrorExitCode(1, async (process) => {
   }
 
   const { lines, endsWithNewline, operands: paths } = await readProgram(process, options, "no script");
+  refuseAppletQuirks(process, options, paths);
   const script = lines.join("\n") + (endsWithNewline ? "\n" : "");
   const commands = await runPausable(process, new ScriptParser(script, dialect, process).parse());
   // A script that starts with `#n` has the same effect as -n.
