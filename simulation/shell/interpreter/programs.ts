@@ -1,4 +1,5 @@
-import { SystemError } from "../../errors.js";
+import { SystemError, tryCall } from "../../errors.js";
+import { runUnobserved } from "../../files/observer.js";
 import type { Child } from "../../kernel/child.js";
 import { type Executable, findExecutableOrStub, resolveExecutablePath } from "../../kernel/find.js";
 import { describeSignal } from "../../kernel/signals.js";
@@ -41,11 +42,30 @@ export async function findProgram(
       const isBinary = files.read(path, SNIFF_BYTES).includes(0);
       if (!isBinary) return findExecutableOrStub(files, env, ["/bin/sh", path, ...args.slice(1)]);
     }
-    const message = `${name}: ${describeLookupError(shell, name, error)}`;
+    const shownName = shell.isBash && error.code === "EACCES" ? findFileInPath(shell, name, env) : name;
+    const message = `${shownName}: ${describeLookupError(shell, name, error)}`;
     if (isMissingFile(error)) shell.process.onUnavailable?.(message);
     await shell.printError(message);
     return isMissingFile(error) ? NOT_FOUND_CODE : NOT_EXECUTABLE_CODE;
   }
+}
+
+/** Bash names the file that it has found but cannot run. */
+function findFileInPath({ process: { files } }: Shell, name: string, env: ReadonlyMap<string, string>): string {
+  const folders = name.includes("/") ? [] : (env.get("PATH")?.split(":") ?? []);
+  const paths = folders.map((folder) => `${folder || "."}/${name}`);
+  return runUnobserved(files, () => paths.find((path) => files.kind(path) === "file")) ?? name;
+}
+
+/** Bash gives a program its own path in `_`. */
+export function withProgramPath(
+  { isBash, process: { files } }: Shell,
+  name: string,
+  env: ReadonlyMap<string, string>,
+): ReadonlyMap<string, string> {
+  if (!isBash) return env;
+  const path = runUnobserved(files, () => tryCall(() => resolveExecutablePath(files, name, env.get("PATH"))));
+  return new Map(env).set("_", path ?? name);
 }
 
 function describeLookupError(shell: Shell, name: string, error: SystemError): string {

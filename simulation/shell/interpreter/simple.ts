@@ -30,7 +30,7 @@ import { forDialect } from "../syntax/dialect.js";
 import { DECLARATION_COMMANDS, SPECIAL_BUILTINS, startsWithKey } from "../syntax/parser.js";
 import { literalWord } from "../syntax/scanner.js";
 import type { Assignment, ShellCommand, ShellWord } from "../syntax/tree.js";
-import { findProgram, NOT_EXECUTABLE_CODE, reportFatalSignal } from "./programs.js";
+import { findProgram, NOT_EXECUTABLE_CODE, reportFatalSignal, withProgramPath } from "./programs.js";
 import { redirect } from "./redirect.js";
 import { runCommand } from "./run.js";
 import { runPreservingStatus } from "./source.js";
@@ -453,7 +453,7 @@ function* startProgram(
 ): Steps<{ readonly child: Child; readonly gate?: TerminalGate | undefined } | number> {
   let undo: (() => void) | undefined;
   try {
-    const env = yield* buildEnvironment(shell, command);
+    const env = withProgramPath(shell, args[0], yield* buildEnvironment(shell, command));
     const replacesShell = isLast && shell.substitutionFds.length === 0;
     if (command.redirections.length > 0) undo = yield* redirect(shell, command.redirections, !replacesShell);
     const programOrStatus = yield* wait(findProgram(shell, args, env));
