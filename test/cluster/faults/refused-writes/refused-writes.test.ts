@@ -15,6 +15,7 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   "deleted-pods": "It only observes, for the diagnosis.",
   "external-addresses": "It only explains missing addresses.",
   "former-addresses": "It only observes, for the diagnosis.",
+  "former-failures": "It only observes, for the diagnosis.",
   "working-revisions": "It only observes, for the diagnosis.",
   "identity-lease-controller": "It bypasses faults, and the next read repeats a failed renewal.",
   "portallocator-repair-controller": "It writes only Events.",
