@@ -37,6 +37,12 @@ export interface UnmatchedImages {
   readonly seen: readonly string[];
 }
 
+export interface ConfigDigest {
+  readonly kind: "ConfigMap" | "Secret";
+  readonly name: string;
+  readonly digest: string;
+}
+
 export type ContainerFacts = Pick<
   ContainerAccess,
   "configAtStart" | "evidence" | "findListeners" | "realRunOf" | "refusals" | "skippedCommands" | "standInOf"
@@ -87,8 +93,8 @@ export interface CheckContext extends ContainerFacts, AdviceReader, SearchContex
   readonly formerAddresses: Map<string, FormerPod>;
   /** What kept failing in deleted pods, by their UIDs. */
   readonly formerFailures: Map<string, FailingOperation>;
-  /** The revisions of workloads whose pods have worked, but may be gone. */
-  readonly workingRevisions: Set<string>;
+  /** The revisions of workloads whose pods have worked, but may be gone, with what such a pod had read. */
+  readonly workingRevisions: Map<string, readonly ConfigDigest[]>;
   readonly clusterDomain: string;
   /** Set if the cluster serves Gateways. */
   readonly gateways?: { serves(gateway: Gateway): boolean; gatewayAt(address: string): Gateway | undefined };

@@ -70,7 +70,7 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
     deletedPods: new BoundedMap(MAX_JOBS_WITH_DELETED_PODS),
     formerAddresses: new BoundedMap(MAX_FORMER_ADDRESSES),
     formerFailures: new BoundedMap(MAX_FORMER_FAILURES),
-    workingRevisions: new Set(),
+    workingRevisions: new Map(),
     caller: "javascript",
     kubeconfig() {
       if (launcherSettings(config.options).hasOwnTerminals) return "";

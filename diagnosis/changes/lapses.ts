@@ -17,7 +17,7 @@ import { intersect, NOW, type RevisionSet, subtract, unite } from "./spans.js";
 export interface Lapse {
   /** When the object first worked, or 0 if that was before the history begins. */
   readonly firstWorked: number;
-  /** The last span in which it worked. */
+  /** When it last showed that it works with all earlier changes. */
   readonly recoveredAt: number;
   readonly workedUntil: number;
   /** When the failure began. It has a fraction if that was between two writes. */
@@ -69,7 +69,10 @@ export function findWorkloadLapse(
   const lapse = toLapse(subtract(served, unite(pods.flatMap(({ failing }) => failing))));
   if (!lapse) return undefined;
   const onsets = pods.flatMap((pod) => findOnset(past, pod, lapse.workedUntil));
-  return onsets.length > 0 ? { ...lapse, failedAt: onsets.reduce((a, b) => Math.min(a, b)) } : lapse;
+  const failedAt = onsets.length > 0 ? onsets.reduce((a, b) => Math.min(a, b)) : lapse.failedAt;
+  // An old pod that outlives a failed rollout has not read the changes since its start.
+  const lastPodStart = pods.reduce((latest, { working }) => Math.max(latest, working.at(-1)?.from ?? 0), 0);
+  return { ...lapse, failedAt, recoveredAt: Math.min(lapse.recoveredAt, lastPodStart) };
 }
 
 const isComplete = (job: ConventionalObject): boolean =>

@@ -187,6 +187,11 @@ export function withRollback<T extends Advice>(context: CheckContext, subject: C
     const unchanged = say`revision ${working.number} was ready with the same pod spec, so a rollback would not change what the pod runs`;
     return { ...advice, facts: [...facts, unchanged] };
   }
+  if (working.changedConfig) {
+    const { kind, name } = working.changedConfig;
+    const changed = say`revision ${working.number} was ready, but ${kind} ${name} has changed since its pods started, and a rollback of the template would not undo that`;
+    return { ...advice, facts: [...facts, changed] };
+  }
   const fix = replacePods(informers, workload, pod ? [pod] : [], rollBack(ref, working));
   const ready = say`revision ${working.number} of ${formatObject(ref)} was ready`;
   return {

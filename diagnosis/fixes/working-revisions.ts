@@ -2,6 +2,7 @@
  * Knows which revisions of a workload have had a working pod. No object says so once those pods are gone, and a
  * rollback to any other revision would be a guess.
  */
+
 import { isKind } from "../../api/kinds/conventions.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { CONTROLLER_REVISIONS, PODS, type Pod, type PodTemplateSpec } from "../../client/api.js";
@@ -10,8 +11,9 @@ import { controllerOf } from "../../client/helpers/pod-template.js";
 import { containerStatusesOf, isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
 import { CHANGES_ONLY, type Informers } from "../../client/index.js";
 import { toRunningController } from "../../client/workqueue/work-queue.js";
-import type { CheckContext } from "../context.js";
+import type { CheckContext, ConfigDigest } from "../context.js";
 import { type CheckSubject, childrenOf, listOwned, podsOf, templateOf, topOf } from "../objects/workloads.js";
+import { findChangedConfig, listConfigAtStart } from "./config-digests.js";
 
 const HASH_LABEL = "controller-revision-hash";
 const MAX_REVISIONS = 2000;
@@ -33,16 +35,17 @@ const isReadyForLong = (pod: Pod, now: number): boolean =>
 const works = (pod: Pod, now: number): boolean =>
   isReadyForLong(pod, now) || (isPodReady(pod) && containerStatusesOf(pod).every(({ restartCount }) => !restartCount));
 
-export const rememberWorkingRevisions = ({ informers, workingRevisions, now }: CheckContext): Controller => ({
+export const rememberWorkingRevisions = (context: CheckContext): Controller => ({
   name: "working-revisions",
   start() {
+    const { informers, workingRevisions, now } = context;
     // Restoring a snapshot may have brought back other revisions.
     workingRevisions.clear();
     const remember = (pod: Pod): void => {
       if (!controllerOf(pod)) return;
       workingRevisions.delete(revisionKeyOf(pod));
-      workingRevisions.add(revisionKeyOf(pod));
-      if (workingRevisions.size > MAX_REVISIONS) workingRevisions.delete(workingRevisions.values().next().value ?? "");
+      workingRevisions.set(revisionKeyOf(pod), listConfigAtStart(context, pod));
+      if (workingRevisions.size > MAX_REVISIONS) workingRevisions.delete(workingRevisions.keys().next().value ?? "");
     };
     const update = (pod: Pod, old: Pod): void => {
       if (old.metadata.deletionTimestamp) return;
@@ -75,16 +78,16 @@ export interface WorkingRevision {
   readonly template: PodTemplateSpec | undefined;
   /** Whether it has the pod spec and the labels of the latest revision, as after `kubectl rollout restart`. */
   readonly hasSameSpec: boolean;
+  /** An object that has changed since the revision's pods read it. The revision may no longer work then. */
+  readonly changedConfig: ConfigDigest | undefined;
 }
 
 /**
  * Finds the last revision that has worked, if the latest never has. `failing` is a pod or a controller. If it belongs to
  * one revision, that must be the latest.
  */
-export function findWorkingRevision(
-  { informers, workingRevisions, now }: CheckContext,
-  failing: CheckSubject,
-): WorkingRevision | undefined {
+export function findWorkingRevision(context: CheckContext, failing: CheckSubject): WorkingRevision | undefined {
+  const { informers, workingRevisions, now } = context;
   const { ref, object } = failing;
   const workload = topOf(informers, failing);
   const [latest, ...earlier] = listRevisions(informers, workload).sort((a, b) => b.number - a.number);
@@ -92,7 +95,10 @@ export function findWorkingRevision(
   if (isKind(object, "Pod", ref.kind) && revisionKeyOf(object) !== latest.key) return undefined;
   if (ref.kind === "ReplicaSet" && `${object.metadata.uid}/` !== latest.key) return undefined;
   const others = podsOf(informers, workload).filter(({ metadata }) => metadata.uid !== object.metadata.uid);
-  const live = new Set(others.filter((other) => works(other, now())).map(revisionKeyOf));
+  const live = Map.groupBy(
+    others.filter((other) => works(other, now())),
+    revisionKeyOf,
+  );
   const hasWorked = ({ key }: TemplateRevision): boolean => live.has(key) || workingRevisions.has(key);
   const working = !hasWorked(latest) && earlier.find(hasWorked);
   if (!working) return undefined;
@@ -100,5 +106,16 @@ export function findWorkingRevision(
     const { "pod-template-hash": _, ...labels } = template?.metadata?.labels ?? {};
     return { labels, spec: template?.spec };
   });
-  return { number: working.number, template: working.template, hasSameSpec: semanticEqual(before, after) };
+  const configs = live.get(working.key)?.map((pod) => listConfigAtStart(context, pod));
+  const changes = (configs ?? [workingRevisions.get(working.key) ?? []]).map((atStart) =>
+    findChangedConfig(context, ref.namespace, atStart),
+  );
+  // One pod that works with today's objects is proof enough.
+  const changedConfig = changes.includes(undefined) ? undefined : changes[0];
+  return {
+    number: working.number,
+    template: working.template,
+    hasSameSpec: semanticEqual(before, after),
+    changedConfig,
+  };
 }

@@ -12,6 +12,8 @@ export const KOREAN_EVERYDAY: Readonly<Record<string, string>> = {
   "if the program needs that name": "프로그램에 그 이름이 필요하다면",
   "revision {0} was ready with the same pod spec, so a rollback would not change what the pod runs":
     "리비전 {0}은(는) 같은 파드 스펙으로 준비되었으므로, 롤백해도 파드가 실행하는 내용은 바뀌지 않습니다",
+  "revision {0} was ready, but {1} {2} has changed since its pods started, and a rollback of the template would not undo that":
+    "리비전 {0}은(는) 준비된 적이 있지만, 그 파드가 시작된 뒤에 {1} {2}이(가) 바뀌었으며 템플릿을 롤백해도 그 변경은 되돌아가지 않습니다",
   "revision {0} of {1} was ready": "{1}의 리비전 {0}은(는) 준비된 적이 있습니다",
   "{0}: its deletion waits for the finalizer {1}": "{0}: 그 파드의 삭제가 파이널라이저 {1}을(를) 기다립니다",
   "claim {0} already exists, so {1} cannot get the claim of that name for its ephemeral volume {2}":

@@ -6,6 +6,8 @@ export const KOREAN_OWNERS: Readonly<Record<string, string>> = {
   "a kustomization's generator": "kustomization의 생성기",
   "the chart or the values of {0}": "{0}의 차트 또는 값",
   "the source of {0}": "{0}의 소스",
+  "a kustomization": "kustomization",
+  "its kustomization": "해당 kustomization",
   "the kustomization that generates it": "이를 생성하는 kustomization",
   "upgrade the release": "릴리스를 업그레이드하세요",
   "let Argo CD sync it": "Argo CD가 동기화하게 하세요",

@@ -15,8 +15,9 @@ import {
   listRevisionsOf,
   wasUninstalled,
 } from "../objects/helm-records.js";
-import { type CheckSubject, helmHooksOf, subjectOf } from "../objects/workloads.js";
+import { type CheckSubject, helmHooksOf, subjectOf, WORKLOADS } from "../objects/workloads.js";
 import { findObject } from "../references/names.js";
+import { podReferences } from "../references/table.js";
 
 export interface ObjectOwner {
   readonly name: Phrase;
@@ -59,6 +60,18 @@ const GENERATOR: ObjectOwner = {
   renames: true,
 };
 
+const KUSTOMIZATION: ObjectOwner = {
+  name: say`a kustomization`,
+  source: say`its kustomization`,
+  apply: say`apply that again`,
+};
+
+/** Only kustomize writes the hash into a reference. */
+const usesGeneratedObject = (subject: CheckSubject): boolean =>
+  WORKLOADS.has(subject.ref.kind) &&
+  !subject.object.metadata.ownerReferences?.length &&
+  podReferences(subject).some(hasGeneratedName);
+
 /** An object that a release has left behind keeps its annotations, but no upgrade touches it. */
 function findRelease(informers: Informers, { ref, object }: CheckSubject): string | undefined {
   if (helmHooksOf(object).length > 0) return findReleaseOfHook(informers, ref)?.name;
@@ -76,7 +89,8 @@ function findOwner(informers: Informers, subject: CheckSubject): ObjectOwner | u
   const release = findRelease(informers, subject);
   if (release) return helmOwner(release);
   if (isGenerated(subject)) return GENERATOR;
-  return marked && gitOpsOwner(marked);
+  if (marked) return gitOpsOwner(marked);
+  return usesGeneratedObject(subject) ? KUSTOMIZATION : undefined;
 }
 
 export function findOwnerOf(context: CheckContext, ref: NamedObject): ManagedSubject | undefined {

@@ -279,3 +279,20 @@ describe("mockube why", () => {
     expect(second).toContain(expected);
   });
 });
+
+describe("a harmless rollout after a harmful change to a ConfigMap", () => {
+  const harmless = deployment({ ...PICKY, resources: { requests: { cpu: "10m" } } });
+  const steps: Step[] = [[settings("ok"), deployment(PICKY)], [settings("bad")], [harmless], pass(30)];
+
+  it("gets no rollback, which would only keep the old pod", async () => {
+    const cluster = await play(await start(), ...steps);
+    const { causes, text } = await cluster.why("deployment/shop");
+    expect(causes?.[0].fix).toBeUndefined();
+    expect(text).toContain("revision 1 was ready, but ConfigMap settings has changed since its pods started");
+  });
+
+  it("still has that change after a rollback has hidden it for a while", async () => {
+    const cluster = await play(await start(), ...steps, [deployment(PICKY)], deletePods, pass(30));
+    expect((await cluster.why("deployment/shop")).text).toContain("configmap/settings was changed");
+  });
+});

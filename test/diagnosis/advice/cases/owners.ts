@@ -187,8 +187,8 @@ const kustomize =
     });
     return shell("kubectl apply -k app")(cluster, "");
   };
-const reading = (key: string) =>
-  server({ env: [{ name: "A", valueFrom: { configMapKeyRef: { name: "settings", key } } }] });
+const reading = (key: string, image = "nginx") =>
+  server({ image, env: [{ name: "A", valueFrom: { configMapKeyRef: { name: "settings", key } } }] });
 
 export const GENERATORS: Failure[] = [
   {
@@ -199,6 +199,17 @@ export const GENERATORS: Failure[] = [
     facts: /ConfigMap default\/settings-\w{10} has the name that a kustomization's generator gives/,
     proves: ["let kustomize add the hash"],
     follow: [
+      hasNoWrite,
+      ...["red", "blue"].map((color) => kustomize([`color=${color}`], reading("color"), IN_NAMESPACE)),
+    ],
+  },
+  {
+    name: "a wrong image in a workload that uses a generated object",
+    breakWith: [kustomize(["color=red"], reading("color", "nginx:99.99"), IN_NAMESPACE)],
+    object: DEPLOYMENT,
+    cause: /nginx:99.99/,
+    follow: [
+      says("in its kustomization"),
       hasNoWrite,
       ...["red", "blue"].map((color) => kustomize([`color=${color}`], reading("color"), IN_NAMESPACE)),
     ],
