@@ -11,6 +11,7 @@ import type { CheckContext, CheckRule } from "../context.js";
 import { findSockets } from "../evidence/process-sockets.js";
 import { isRealContainer } from "../evidence/real-containers.js";
 import { causeIdOf, nameOf } from "../findings/cause-id.js";
+import { isServiceOutOfReach } from "../network/name-servers.js";
 import { latestBy } from "../objects/fields.js";
 import { podAt } from "../objects/services.js";
 import { type CheckSubject, childrenOf, determinedField, podsOf } from "../objects/workloads.js";
@@ -56,8 +57,13 @@ function keepsFormerAddress(context: CheckContext, client: Pod, failure: Network
 
 function isPersistentInNetwork(context: CheckContext, pod: Pod, failure: NetworkFailure, isLinkDown: boolean): boolean {
   if (isStalled(context, failure)) return true;
-  // Programs look up optional names, but a replica needs that of its source.
-  if (failure.port === undefined && !isLinkDown) return false;
+  // Programs look up optional names, but a replica needs that of its source, and a Service's name is no guess.
+  if (
+    failure.port === undefined &&
+    !isLinkDown &&
+    !isServiceOutOfReach(context, pod, failure.name ?? failure.host ?? "")
+  )
+    return false;
   return (
     isRepeating(context, failure, MIN_ATTEMPTS) &&
     (isCertain(context, failure) || keepsFormerAddress(context, pod, failure))

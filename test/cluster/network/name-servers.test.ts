@@ -62,6 +62,20 @@ describe("a simulated pod's name servers", () => {
   });
 
   it.each([
+    [NAME, ["Refused"]],
+    ["optional.default.svc.cluster.local", []],
+  ])("give a ready pod that keeps asking the node for %s the warnings %j", async (name, codes) => {
+    const command = ["sh", "-c", `while true; do nc -z ${name} 443; sleep 1; done`];
+    const pod = await startPod({
+      dnsPolicy: "Default",
+      containers: [{ name: "main", image: "busybox:1.36", command }],
+    });
+    await cluster.time?.advance(5000);
+    const { findings = [] } = await cluster.why(pod);
+    expect(findings.filter(({ severity }) => severity === "warning").map(({ code }) => code)).toEqual(codes);
+  });
+
+  it.each([
     [{ hostNetwork: true }, "asks its node's resolver"],
     [own("9.9.9.9"), "asks the name server 9.9.9.9"],
     [own("127.0.0.1"), "nothing in the pod answered"],
