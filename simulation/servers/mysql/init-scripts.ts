@@ -41,10 +41,11 @@ const UNSIMULATED_FUNCTIONS = [
   "mysql_get_config",
 ];
 
-const DEFINITIONS = [
-  FUNCTIONS,
-  ...UNSIMULATED_FUNCTIONS.map((name) => `${name}() { echo '${name} is not simulated by mockube' >&2; return 1; }`),
-].join("\n");
+/** The message is in two words, because the shell prints its functions after each script, and that is no refusal. */
+const defineRefusal = (name: string): string =>
+  `${name}() { echo '${name} is not' 'simulated by mockube' >&2; return 1; }`;
+
+const DEFINITIONS = [FUNCTIONS, ...UNSIMULATED_FUNCTIONS.map(defineRefusal)].join("\n");
 
 function shellVariablesOf({ product }: SqlDialect, settings: MysqlSettings): Record<string, string> {
   return {
