@@ -42,6 +42,7 @@ export const normal = (line: string): string =>
     .replace(/\b(\d+m)?\d+s\b/g, "AGE")
     .replace(/(?<= )\d+m$/, "AGE")
     .replace(/\b\d{4}-\d\d-\d\d \d\d:\d\d\b/g, "DATE")
+    .replace(/\(\d\d:\d\d:\d\d UTC\)/g, "(TIME UTC)")
     .replace(/127\.0\.0\.1:\d+/g, "127.0.0.1:PORT")
     .replace(/\/#[\w-]{43}$/, "/#TOKEN")
     .replace(/localhost:\d+$/, "localhost:PORT")
