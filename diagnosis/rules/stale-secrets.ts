@@ -25,8 +25,9 @@ function findStaleKeys({ informers, configAtStart }: CheckContext, target: Inspe
   return [...environmentOf(target.container, namespace, atStart)].flatMap(([variable, { text, source }]) => {
     if (source?.kind !== "Secret" || isCertificateOrHash({ text, source })) return [];
     const { name: secret, key } = source;
-    const hasChanged = current("Secret", secret)?.data?.[key] !== atStart("Secret", secret)?.data?.[key];
-    if (!hasChanged) return [];
+    const value = current("Secret", secret)?.data?.[key];
+    // A Secret or key that is gone is a dangling reference.
+    if (value === undefined || value === atStart("Secret", secret)?.data?.[key]) return [];
     const [entry] = readEntries(current, "Secret", secret, key);
     return [{ secret, key, pod, isCorrected: isCorrection({ key, variable }, digestOf(text), entry?.text) }];
   });

@@ -92,3 +92,14 @@ describe("a claim that two Helm releases contain", () => {
     expect(await problems(cluster, "within=0")).toEqual([]);
   });
 });
+
+it("does not say that a pod will get the new value of a Secret that an upgrade has removed", async () => {
+  const reader = server(secretVariable("login", "token"));
+  const { cluster, release } = await startRelease(
+    manifest("v1", "Secret", "login", { stringData: { token: "abc" } }),
+    reader,
+  );
+  await release.upgrade(reader);
+  const { findings = [] } = await cluster.why("deployment/shop");
+  expect(findings.map(({ code }) => code)).toEqual(["DanglingReference"]);
+});

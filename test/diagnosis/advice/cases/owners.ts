@@ -65,7 +65,8 @@ const locking = (version: string) =>
 const HELM: Failure[] = [
   {
     name: "a Secret that an upgrade has removed",
-    breakWith: [upgrade(LOGIN, READER), upgrade(RESTARTED_READER)],
+    // Helm deletes last, so a pod of the same upgrade might still get the Secret.
+    breakWith: [upgrade(LOGIN, READER), upgrade(READER), upgrade(RESTARTED_READER)],
     ...NO_SECRET,
     proves: ["which last had it in revision"],
     follow: inChart(`bring Secret login back ${IN_CHART}, which last had it in revision 1`, LOGIN, RESTARTED_READER),
