@@ -46,6 +46,8 @@ export interface EntryPointCase {
   readonly isNotSupported?: true;
   /** Set if this machine lacks a program that its server needs for the case. */
   readonly lacksTool?: boolean;
+  /** Set instead if the machine's server names the missing program. It must then stop with this message. */
+  readonly missingToolError?: string | undefined;
 }
 
 export const INIT_FOLDER = "/docker-entrypoint-initdb.d";
@@ -120,8 +122,9 @@ async function expectCase(image: string, testCase: EntryPointCase, mode: { isSim
     await expect.poll(() => cluster.logs("pod/db")).toMatch(NOT_SIMULATED);
     return;
   }
-  if (!mode.isSimulated && testCase.isNotSupported) {
-    expect(log).toContain("not supported");
+  const refusal = testCase.isNotSupported ? "not supported" : testCase.missingToolError;
+  if (!mode.isSimulated && refusal) {
+    expect(log).toContain(refusal);
     expect(exitCode).toBeGreaterThan(0);
     return;
   }

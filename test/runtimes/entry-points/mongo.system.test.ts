@@ -33,7 +33,7 @@ describeEntryPoint("mongo", [
         stdout: "Unauthorized\nsencha",
       },
     ],
-    lacksTool: lacksMongosh,
+    missingToolError: lacksMongosh ? "this machine has no mongosh for the init scripts" : undefined,
   },
   {
     title: "stops at a script's unset variable",
