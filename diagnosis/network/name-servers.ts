@@ -1,5 +1,5 @@
 /** Says which name server a pod asks first, if that is not the cluster's. */
-import { type Pod, SERVICES } from "../../client/api.js";
+import type { Pod } from "../../client/api.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { kindOfNameServer } from "../../dns/outside-servers.js";
 import { servicesAt } from "../../kubelet/kube-proxy/index.js";
@@ -30,14 +30,6 @@ export function describeOutsideServer(context: Context, pod: Pod): Phrase | unde
   const address = findOwnServer(context, pod);
   if (!address || ["private", "loopback"].includes(kindOfNameServer(address))) return undefined;
   return say`the pod asks the name server ${address} of its dnsConfig, which does not know the cluster's names`;
-}
-
-/** Whether the name is that of a Service, which the pod cannot find because it asks a server outside the cluster. */
-export function isServiceOutOfReach(context: CheckContext, pod: Pod, name: string): boolean {
-  const [service, namespace = pod.metadata.namespace ?? "", ...rest] = name.replace(/\.$/, "").split(".");
-  const isServiceName = ["", "svc", `svc.${context.clusterDomain}`].includes(rest.join("."));
-  const exists = isServiceName && context.informers.informer(SERVICES).get(namespace, service) !== undefined;
-  return exists && describeOutsideServer(context, pod) !== undefined;
 }
 
 /** Says why no name server has answered, if the pod's spec shows that. */

@@ -15,6 +15,7 @@ import type { NetworkRefusal } from "../../containers/contract/index.js";
 import { isOrdinalInRange, ordinalOf, parentAndOrdinal, replicasOf } from "../../controllers/statefulset/identity.js";
 import { podResolverConfig } from "../../dns/explain/search.js";
 import { explainMissingBuiltIn } from "../built-ins/objects.js";
+import type { CheckContext } from "../context.js";
 import { objectRef } from "../findings/advice.js";
 import { formatList } from "../findings/finding.js";
 import { createHeadlessService, setServiceName } from "../fixes/governing-service.js";
@@ -124,7 +125,10 @@ function explainSrvName(inquiry: Inquiry, service: Service, query: SrvQuery): Ne
 }
 
 /** Reads a name as `host.name.namespace.svc.domain`. `suffixFor` completes another name in the same style. */
-function parseName({ informers, clusterDomain, pod }: Inquiry, text: string) {
+function parseName(
+  { informers, clusterDomain, pod }: Pick<Inquiry, "informers" | "clusterDomain" | "pod">,
+  text: string,
+) {
   const { namespace: own = "" } = pod.metadata;
   const [, relative = "", svc, domain, dot] = /^(.*?)(\.svc(?:\.(.+?))?)?(\.)?$/s.exec(text.toLowerCase()) ?? [];
   const labels = relative.split(".");
@@ -226,6 +230,14 @@ export function explainOutage(inquiry: Inquiry, text: string, refusal: NetworkRe
   if (!name.isOver) return { because, facts: [say`apart from that, ${name.because}`, ...(name.facts ?? [])] };
   const corefile = explainCorefile(inquiry);
   return corefile && !corefile.isUncertain ? { ...corefile, facts: [because, ...(corefile.facts ?? [])] } : { because };
+}
+
+/** Whether the name belongs to a Service, which the pod cannot find because it asks a name server outside the cluster. */
+export function isServiceOutOfReach(context: CheckContext, pod: Pod, text: string): boolean {
+  if (!describeOutsideServer(context, pod)) return false;
+  const { informers, clusterDomain } = context;
+  const { namespace, name } = parseName({ informers, clusterDomain, pod }, text);
+  return informers.informer(SERVICES).get(namespace, name) !== undefined;
 }
 
 /** Returns undefined if the pod's settings let it find a Service by such a name. */

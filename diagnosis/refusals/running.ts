@@ -11,7 +11,7 @@ import type { CheckContext, CheckRule } from "../context.js";
 import { findSockets } from "../evidence/process-sockets.js";
 import { isRealContainer } from "../evidence/real-containers.js";
 import { causeIdOf, nameOf } from "../findings/cause-id.js";
-import { isServiceOutOfReach } from "../network/name-servers.js";
+import { isServiceOutOfReach } from "../network/names.js";
 import { latestBy } from "../objects/fields.js";
 import { podAt } from "../objects/services.js";
 import { type CheckSubject, childrenOf, determinedField, podsOf } from "../objects/workloads.js";

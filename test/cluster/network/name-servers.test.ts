@@ -63,6 +63,7 @@ describe("a simulated pod's name servers", () => {
 
   it.each([
     [NAME, ["Refused"]],
+    ["web-0.empty", ["Refused"]],
     ["optional.default.svc.cluster.local", []],
   ])("give a ready pod that keeps asking the node for %s the warnings %j", async (name, codes) => {
     const command = ["sh", "-c", `while true; do nc -z ${name} 443; sleep 1; done`];
