@@ -40,15 +40,19 @@ export function table(report: BenchReport): string {
 
 /** The comparison of mockube with the real control plane as a text table. */
 export function comparisonTable(ratios: readonly UpstreamRatio[]): string {
-  const rows = ratios.map(({ name, unit, mockube, upstream, times, range, cpuMs }) => [
+  const bothTimes = (pair: readonly number[] = []): string =>
+    pair.map((ms) => `${ms.toFixed(ms < 1 ? 3 : 1)} ms`).join(" / ");
+  const rows = ratios.map(({ name, unit, mockube, upstream, times, range, cpuMs, clientCpuMs, connections }) => [
     name,
     show(mockube, unit),
     show(upstream, unit),
     `${times.toFixed(1)}×${range ? ` (${range.map((limit) => limit.toFixed(1)).join(" to ")})` : ""}`,
-    cpuMs ? cpuMs.map((ms) => `${ms.toFixed(ms < 1 ? 3 : 1)} ms`).join(" / ") : "",
-    "",
+    bothTimes(cpuMs),
+    bothTimes(clientCpuMs),
+    connections?.join(" / ") ?? "",
   ]);
-  return columns([["", "mockube", "real", "better", "server CPU each", ""], ...rows]).join("\n");
+  const head = ["", "mockube", "real", "better", "server CPU each", "client CPU each", "connections"];
+  return columns([head, ...rows]).join("\n");
 }
 
 /** The comparison of mockube's DNS with CoreDNS under load as a text table. */

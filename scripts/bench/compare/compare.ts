@@ -9,7 +9,7 @@ import {
   medianFigures,
   startKwokCluster,
 } from "./control-plane.js";
-import { buildGoLoad, type GoFigures } from "./go-load.js";
+import { buildGoLoad, type GoFigure, type GoFigures } from "./go-load.js";
 import { type ComparedServer, startUpstream } from "./upstream.js";
 
 export const COMPARISONS = ["startup", "idle", "rollout", "requests"] as const;
@@ -27,6 +27,10 @@ export interface UpstreamRatio {
   readonly range?: readonly [lowest: number, highest: number];
   /** The servers' processor time for one request, in milliseconds. */
   readonly cpuMs?: readonly [mockube: number, upstream: number];
+  /** The client's processor time for one request. The client is the limit if it comes close to the request's share of the time. */
+  readonly clientCpuMs?: readonly [mockube: number, upstream: number];
+  /** The connections that the client opened. */
+  readonly connections?: readonly [mockube: number, upstream: number];
 }
 
 export interface CompareOptions {
@@ -49,18 +53,32 @@ export interface CompareOptions {
 
 const ROLLOUT_PODS = 6000;
 const WARMUP_PODS = 8000;
-const ROUND_PODS = 500;
-/** Odd, so that there is a median. */
-const ROUNDS = 9;
+/** The suites of scripts/bench/go. The number of rounds is odd, so that there is a median. */
+const SUITES = [
+  { suite: "verbs", pods: 500, rounds: 9 },
+  { suite: "controllers", pods: 500, rounds: 5 },
+  { suite: "lists", pods: 5000, rounds: 3 },
+  { suite: "definitions", pods: 0, rounds: 3 },
+] as const;
 /** The figures of scripts/bench/go, and their names in the table. */
 const NAMES: readonly (readonly [key: string, name: string])[] = [
+  ["connect", "connect the workers"],
   ["create", "create pods"],
   ["get", "get pods"],
   ["list", "list all pods"],
   ["patch", "patch pods"],
   ["apply", "apply config maps"],
   ["delete", "delete pods"],
+  ["openWatches", "open 50 watches"],
   ["watch", "watch deliveries"],
+  ["informers", "start 30 informers"],
+  ["writers", "creates by 200 writers"],
+  ["firstList", "first long list"],
+  ["firstMetadataList", "first long list of metadata"],
+  ["metadataList", "long list of metadata"],
+  ["discovery", "aggregated discovery"],
+  ["definitions", "install ten large CRDs"],
+  ["openapi", "OpenAPI index after them"],
 ];
 
 /** Measures mockube and the real control plane in turns, because the load of the machine changes over time. */
@@ -107,17 +125,15 @@ export function ratiosOf(mockube: GoFigures, upstream: GoFigures): UpstreamRatio
   for (const [key, name] of NAMES) {
     const [a, b] = [mockube[key], upstream[key]];
     if (!a || !b) continue;
-    const cpuMs = a.cpuMs === undefined || b.cpuMs === undefined ? undefined : ([a.cpuMs, b.cpuMs] as const);
-    if (a.perSecond && b.perSecond)
-      out.push({
-        name,
-        unit: "/s",
-        mockube: a.perSecond,
-        upstream: b.perSecond,
-        times: a.perSecond / b.perSecond,
-        cpuMs,
-      });
-    else if (a.ms && b.ms) out.push({ name, unit: "ms", mockube: a.ms, upstream: b.ms, times: b.ms / a.ms, cpuMs });
+    const pair = (part: keyof GoFigure): [number, number] | undefined =>
+      a[part] === undefined || b[part] === undefined ? undefined : [a[part], b[part]];
+    const costs = { cpuMs: pair("cpuMs"), clientCpuMs: pair("clientCpuMs"), connections: pair("connections") };
+    if (a.perSecond && b.perSecond) {
+      const times = a.perSecond / b.perSecond;
+      out.push({ name, unit: "/s", mockube: a.perSecond, upstream: b.perSecond, times, ...costs });
+    } else if (a.ms && b.ms) {
+      out.push({ name, unit: "ms", mockube: a.ms, upstream: b.ms, times: b.ms / a.ms, ...costs });
+    }
   }
   return out;
 }
@@ -131,40 +147,46 @@ async function startMockube(cli: string, nodes?: number): Promise<ComparedServer
 async function compareRequests(options: CompareOptions): Promise<UpstreamRatio[]> {
   options.onProgress?.("building the Go client");
   const load = await buildGoLoad(options.sources);
-  const run = ({ kubeconfig, pids }: ComparedServer, fullSize: number): Promise<GoFigures> => {
+  const run = ({ kubeconfig, pids }: ComparedServer, suite: string, fullSize: number): Promise<GoFigures> => {
     const pods = Math.max(20, Math.round(fullSize * options.scale));
     const size = [`--pods=${pods}`, `--writes=${Math.round(pods / 2)}`, `--workers=${options.workers}`];
-    return load.run("--kubeconfig", kubeconfig, "--pids", pids.join(","), ...size);
+    return load.run("--kubeconfig", kubeconfig, "--pids", pids.join(","), "--suite", suite, ...size);
   };
   const servers: ComparedServer[] = [];
-  const results: [GoFigures[], GoFigures[]] = [[], []];
+  const ratios: UpstreamRatio[] = [];
   try {
     servers.push(await startMockube(options.cli));
     servers.push(await startUpstream(options.upstream));
     options.onProgress?.("a first round, which is not counted");
-    for (const server of servers) await run(server, WARMUP_PODS);
-    for (let round = 1; round <= ROUNDS; round++) {
-      options.onProgress?.(`round ${round} of ${ROUNDS}`);
-      for (const [i, server] of servers.entries()) results[i].push(await run(server, ROUND_PODS));
+    for (const server of servers) await run(server, "verbs", WARMUP_PODS);
+    for (const { suite, pods, rounds } of SUITES) {
+      const results: [GoFigures[], GoFigures[]] = [[], []];
+      for (let round = 1; round <= rounds; round++) {
+        options.onProgress?.(`${suite}, round ${round} of ${rounds}`);
+        for (const [i, server] of servers.entries()) results[i].push(await run(server, suite, pods));
+      }
+      const ratiosByRound = results[0].map((figures, i) => ratiosOf(figures, results[1][i]));
+      ratios.push(...withRanges(ratiosOf(mediansOf(results[0]), mediansOf(results[1])), ratiosByRound));
     }
-    const rounds = results[0].map((figures, i) => ratiosOf(figures, results[1][i]));
-    return withRanges(ratiosOf(mediansOf(results[0]), mediansOf(results[1])), rounds);
+    return ratios;
   } finally {
     for (const server of servers) await server.stop();
     await load.remove();
   }
 }
 
+const FIGURE_PARTS = ["perSecond", "ms", "cpuMs", "clientCpuMs", "connections"] as const;
+
 /** The median of each figure. */
 export function mediansOf(rounds: readonly GoFigures[]): GoFigures {
-  const of = (key: string, part: "perSecond" | "ms" | "cpuMs"): number | undefined => {
+  const of = (key: string, part: keyof GoFigure): number | undefined => {
     const values = rounds.flatMap((round) => round[key]?.[part] ?? []);
     return values.length > 0 ? median(values) : undefined;
   };
   return Object.fromEntries(
     Object.keys(rounds[0] ?? {}).map((key) => [
       key,
-      { perSecond: of(key, "perSecond"), ms: of(key, "ms"), cpuMs: of(key, "cpuMs") },
+      Object.fromEntries(FIGURE_PARTS.map((part) => [part, of(key, part)])),
     ]),
   );
 }

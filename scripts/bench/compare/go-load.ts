@@ -6,16 +6,13 @@ import { promisify } from "node:util";
 
 const exec = promisify(execFile);
 
-/**
- * A figure of scripts/bench/go: a rate with latencies, or a duration. `cpuMs` is the servers' processor time for one
- * request, list or delivery.
- */
-interface GoFigure {
+/** A figure of scripts/bench/go, whose run.go describes the fields. */
+export interface GoFigure {
   readonly perSecond?: number;
   readonly ms?: number;
-  readonly p50?: number;
-  readonly p99?: number;
   readonly cpuMs?: number;
+  readonly clientCpuMs?: number;
+  readonly connections?: number;
 }
 export type GoFigures = Readonly<Record<string, GoFigure>>;
 

@@ -5,19 +5,21 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
 )
 
-// ticks is the number of units in a second in which Linux reports processor time (USER_HZ).
-const ticks = 100
-
-// Pids are the processes of the server, whose processor time is counted.
+// Pids are processes whose processor time is counted.
 type Pids []int
+
+var self = Pids{os.Getpid()}
 
 func (p *Pids) String() string { return fmt.Sprint(*p) }
 
 // Set takes numbers separated by commas.
 func (p *Pids) Set(text string) error {
-	for _, each := range strings.Split(text, ",") {
+	for each := range strings.SplitSeq(text, ",") {
 		pid, err := strconv.Atoi(each)
 		if err != nil {
 			return err
@@ -31,16 +33,25 @@ func (p *Pids) Set(text string) error {
 func (p Pids) cpuMs() float64 {
 	var sum float64
 	for _, pid := range p {
-		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-		if err != nil {
+		// This is the ID that clock_getcpuclockid(3) returns on Linux. /proc counts only in steps of 10 ms.
+		clock := int32(^pid<<3 | 2)
+		var used unix.Timespec
+		if unix.ClockGettime(clock, &used) != nil {
 			return 0
 		}
-		// the second field is a name in parentheses; user and system time are the 14th and 15th
-		fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
-		for _, field := range fields[11:13] {
-			n, _ := strconv.Atoi(field)
-			sum += float64(n)
+		sum += float64(used.Nano()) / 1e6
+	}
+	return sum
+}
+
+// awaitIdle returns when the processes have used less than a tenth of a processor for a while.
+func (p Pids) awaitIdle() {
+	const intervalMs = 300
+	for {
+		before := p.cpuMs()
+		time.Sleep(intervalMs * time.Millisecond)
+		if p.cpuMs()-before < intervalMs/10 {
+			return
 		}
 	}
-	return sum * 1000 / ticks
 }

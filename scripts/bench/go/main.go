@@ -1,7 +1,7 @@
 // Measures an API server with requests like those of Go programs: client-go with its defaults (protobuf, HTTP/2 if the server supports it), without a rate
 // limit.
 //
-//	bench --kubeconfig FILE [--pods 4000] [--workers 16] [--watchers 50] [--writes 1000]   prints one JSON object of figures
+//	bench --kubeconfig FILE [--suite verbs] [--pods 4000] [--workers 16] [--watchers 50] [--writes 1000]   prints one JSON object of figures
 package main
 
 import (
@@ -10,65 +10,53 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"strings"
 
-	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 )
+
+var suites = map[string]func(*Run){
+	"verbs":       verbs,
+	"controllers": controllers,
+	"lists":       longLists,
+	"definitions": definitions,
+}
 
 func main() {
 	var (
 		kubeconfig = flag.String("kubeconfig", "", "the API server to load")
 		useJSON    = flag.Bool("json", false, "send and accept JSON instead of protobuf")
-		size       = Size{}
+		suite      = flag.String("suite", "verbs", "what is measured: verbs, controllers, lists or definitions")
+		run        = Run{Context: context.Background(), Figures: map[string]Figure{}}
 	)
-	flag.IntVar(&size.Pods, "pods", 4000, "pods made")
-	flag.IntVar(&size.Workers, "workers", 16, "requests in flight")
-	flag.IntVar(&size.Watchers, "watchers", 50, "watches open at once")
-	flag.IntVar(&size.Writes, "writes", 1000, "writes that every watch hears of")
-	flag.IntVar(&size.Warm, "warm", 0, "pods of a first round that is not counted, so that what is compiled or cached on the way is there")
-	flag.Var(&size.Pids, "pids", "the server's processes, for their processor time to be counted")
-	only := flag.String("only", "", "what is measured, separated by commas; what needs pods needs create too")
+	flag.IntVar(&run.Pods, "pods", 4000, "pods made")
+	flag.IntVar(&run.Workers, "workers", 16, "requests in flight")
+	flag.IntVar(&run.Watchers, "watchers", 50, "watches open at once")
+	flag.IntVar(&run.Writes, "writes", 1000, "writes that every watch hears of")
+	flag.Var(&run.Pids, "pids", "the server's processes, for their processor time to be counted")
 	flag.Parse()
-	if *only != "" {
-		size.Only = strings.Split(*only, ",")
+	measure, isKnown := suites[*suite]
+	if !isKnown {
+		check(fmt.Errorf("there is no suite %q", *suite))
 	}
-	ctx := context.Background()
-	client, err := clientOf(*kubeconfig, *useJSON)
-	failed(err)
-	figures, err := run(ctx, client, size)
-	failed(err)
-	failed(json.NewEncoder(os.Stdout).Encode(figures))
+	run.Config = must(clientcmd.BuildConfigFromFlags("", *kubeconfig))
+	// There is no rate limit, because the server is measured.
+	run.Config.QPS = -1
+	if *useJSON {
+		run.Config.ContentType = "application/json"
+	}
+	measure(&run)
+	check(json.NewEncoder(os.Stdout).Encode(run.Figures))
 }
 
-// failed ends the program if there is an error.
-func failed(err error) {
+// check ends the program if there is an error.
+func check(err error) {
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func run(ctx context.Context, client kubernetes.Interface, size Size) (map[string]Figure, error) {
-	if size.Warm > 0 {
-		first := size
-		first.Pods, first.Writes = size.Warm, size.Warm
-		if _, err := Measure(ctx, client, first); err != nil {
-			return nil, err
-		}
-	}
-	return Measure(ctx, client, size)
-}
-
-// clientOf makes a client for the cluster in a kubeconfig. It has no rate limit, because the server is measured.
-func clientOf(kubeconfig string, useJSON bool) (kubernetes.Interface, error) {
-	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
-	if err != nil {
-		return nil, err
-	}
-	config.QPS = -1
-	if useJSON {
-		config.ContentType = "application/json"
-	}
-	return kubernetes.NewForConfig(config)
+func must[T any](value T, err error) T {
+	check(err)
+	return value
 }

@@ -7,53 +7,37 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
+	typedcore "k8s.io/client-go/kubernetes/typed/core/v1"
 )
 
 const watchLimit = 2 * time.Minute
 
-// watched measures deliveries a second, from the first write until the last watcher has the last event.
-func watched(ctx context.Context, client kubernetes.Interface, ns string, size Size) (Figure, error) {
-	ctx, cancel := context.WithTimeout(ctx, watchLimit)
+// watchDeliveries measures deliveries a second, from the first write until the last watcher has the last event.
+func watchDeliveries(r *Run, maps typedcore.ConfigMapInterface) {
+	ctx, cancel := context.WithTimeout(r, watchLimit)
 	defer cancel()
-	list, err := client.CoreV1().ConfigMaps(ns).List(ctx, metav1.ListOptions{Limit: 1})
-	if err != nil {
-		return Figure{}, err
-	}
-	var wait sync.WaitGroup
-	missing := make(chan int, size.Watchers)
-	for range size.Watchers {
-		stream, err := client.CoreV1().ConfigMaps(ns).Watch(ctx, metav1.ListOptions{ResourceVersion: list.ResourceVersion})
-		if err != nil {
-			return Figure{}, err
-		}
-		wait.Go(func() {
-			defer stream.Stop()
-			left := size.Writes
-			for left > 0 {
-				if _, open := <-stream.ResultChan(); !open {
-					break
+	list := must(maps.List(ctx, metav1.ListOptions{Limit: 1}))
+	var watchers sync.WaitGroup
+	r.duration("openWatches", 1, func() {
+		for range r.Watchers {
+			stream := must(maps.Watch(ctx, metav1.ListOptions{ResourceVersion: list.ResourceVersion}))
+			watchers.Go(func() {
+				for received := range r.Writes {
+					if _, isOpen := <-stream.ResultChan(); !isOpen {
+						expectCount("events", received, r.Writes)
+					}
 				}
-				left--
-			}
-			missing <- left
-		})
-	}
-	start := time.Now()
-	_, err = load(ctx, size.Workers, size.Writes, func(ctx context.Context, i int) error {
-		_, err := client.CoreV1().ConfigMaps(ns).Create(ctx, configMapOf(fmt.Sprintf("watched-%d", i)), metav1.CreateOptions{})
-		return err
-	})
-	if err != nil {
-		return Figure{}, err
-	}
-	wait.Wait()
-	seconds := time.Since(start).Seconds()
-	close(missing)
-	for left := range missing {
-		if left > 0 {
-			return Figure{}, fmt.Errorf("a watch ended %d events early", left)
+			})
 		}
-	}
-	return Figure{PerSecond: float64(size.Watchers*size.Writes) / seconds}, nil
+	})
+
+	deliveries := r.Watchers * r.Writes
+	r.note("watch", deliveries, func() Figure {
+		start := time.Now()
+		inParallel(r.Workers, r.Writes, func(i int) {
+			must(maps.Create(ctx, configMapOf(fmt.Sprintf("watched-%d", i)), metav1.CreateOptions{}))
+		})
+		watchers.Wait()
+		return Figure{PerSecond: float64(deliveries) / time.Since(start).Seconds()}
+	})
 }

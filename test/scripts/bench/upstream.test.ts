@@ -40,7 +40,7 @@ describe("the benchmark against kube-apiserver and etcd", () => {
       ratiosOf({ get: { perSecond: 7000.4, cpuMs: 0.1 } }, { get: { perSecond: 2000, cpuMs: 1.5 } }),
     );
     expect(text.split("\n").map((line) => line.replace(/ {2,}/g, " | "))).toEqual([
-      " | mockube | real | better | server CPU each",
+      " | mockube | real | better | server CPU each | client CPU each | connections",
       "get pods | 7,000 /s | 2,000 /s | 3.5× | 0.100 ms / 1.5 ms",
     ]);
   });
