@@ -30,6 +30,10 @@ export class NumberText {
  */
 export class ExactEntries<V = unknown> {
   constructor(readonly list: readonly (readonly [string, V])[]) {}
+  toJSON(): unknown {
+    if (isStringifying) throw INEXACT;
+    return Object.fromEntries(this.list);
+  }
 }
 
 /**
@@ -66,26 +70,26 @@ let isStringifying = false;
 
 const isIntegerLike = (key: string): boolean => /^(0|[1-9]\d*)$/.test(key);
 
-/**
- * Serializes a value losslessly, with map keys in Go's order. Recursion is safe, because deeply nested values are
- * `RawJson`.
- */
-export function stringifyLossless(value: unknown): string {
+/** Serializes a value losslessly, with map keys in Go's order. */
+export const stringifyLossless = (value: unknown): string => serializeJson(value ?? null).text;
+
+/** Is many times slower than JSON.stringify. Recursion is safe, because deeply nested values are `RawJson`. */
+function stringifyByHand(value: unknown): string {
   if (typeof value === "bigint") return String(value);
   if (value === null || typeof value !== "object") return JSON.stringify(value) ?? "null";
   if (value instanceof RawJson || value instanceof NumberText) return value.text;
-  if (Array.isArray(value)) return `[${value.map(stringifyLossless).join(",")}]`;
+  if (Array.isArray(value)) return `[${value.map(stringifyByHand).join(",")}]`;
 
   const allEntries = value instanceof ExactEntries ? value.list : Object.entries(value);
   const entries = allEntries.filter(([, item]) => item !== undefined);
   // JavaScript moves integer-like keys to the front. Such keys occur only in maps, so restore Go's sorted order.
   if (!(value instanceof ExactEntries) && entries.some(([key]) => isIntegerLike(key))) entries.sort(byEntryKey);
-  return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${stringifyLossless(item)}`).join(",")}}`;
+  return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${stringifyByHand(item)}`).join(",")}}`;
 }
 
 /**
  * Serializes a value, and reports whether JSON.parse would lose information. Tries JSON.stringify first, and falls back
- * to `stringifyLossless` if it meets a bigint, a `NumberText` or a `RawJson`.
+ * to `stringifyByHand` if it meets a bigint or an instance of the classes above.
  */
 export function serializeJson(value: unknown): { readonly text: string; readonly lossy: boolean } {
   const wasStringifying = isStringifying;
@@ -96,12 +100,12 @@ export function serializeJson(value: unknown): { readonly text: string; readonly
   } catch (error) {
     // JSON.stringify throws a TypeError for a bigint.
     if (error !== INEXACT && !(error instanceof TypeError)) throw error;
-    return { text: stringifyLossless(value), lossy: true };
+    return { text: stringifyByHand(value), lossy: true };
   } finally {
     isStringifying = wasStringifying;
   }
   // JavaScript has reordered any integer-like keys, so serialize again in Go's order.
-  return { text: /"\d+":/.test(text) ? stringifyLossless(value) : text, lossy: false };
+  return { text: /"\d+":/.test(text) ? stringifyByHand(value) : text, lossy: false };
 }
 
 /** Removes the whitespace between JSON tokens. */

@@ -77,7 +77,7 @@ export const CONTROL_METHODS: Readonly<Record<Capitalize<keyof typeof Control.me
   Wait: {
     route: "POST wait",
     queryParamNames: { until: "for" },
-    toGrpcResponse: (object) => ({ object: JSON.stringify(object) }),
+    toGrpcResponse: (object) => ({ object: stringifyLossless(object) }),
   },
   WaitAll: {
     route: "POST wait/all",
