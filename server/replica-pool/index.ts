@@ -18,6 +18,11 @@ const ACCEPT_METADATA_ONLY = "application/json;as=PartialObjectMetadata;g=meta.k
 
 const MAX_THREADS = 4;
 const IDLE_MS = 30_000;
+/**
+ * A thread takes about 50 MB, and its start takes longer than most large writes. So another one starts only when all
+ * have been at their requests for this long.
+ */
+const STALLED_MS = 1000;
 
 /** Connection and authentication headers, which the main server has already handled. */
 const STRIPPED_HEADERS = new Set([
@@ -38,6 +43,8 @@ export class ReplicaPool implements PipelineReplicas {
   readonly #waiting: ((thread: ReplicaThread) => void)[] = [];
   /** For each free thread, the timer that ends it after IDLE_MS. */
   readonly #idle = new Map<ReplicaThread, NodeJS.Timeout>();
+  /** Runs while requests wait, and starts again whenever one of them gets a thread. */
+  #stallTimer: NodeJS.Timeout | undefined;
 
   constructor(private readonly options: ReplicaThreadOptions) {}
 
@@ -112,6 +119,7 @@ export class ReplicaPool implements PipelineReplicas {
   }
 
   async close(): Promise<void> {
+    clearTimeout(this.#stallTimer);
     for (const timer of this.#idle.values()) clearTimeout(timer);
     await Promise.all([...this.#threads].map((thread) => thread.end()));
   }
@@ -138,7 +146,7 @@ export class ReplicaPool implements PipelineReplicas {
     }
   }
 
-  /** Takes a free thread or starts a new one. If all threads are busy, waits for one. */
+  /** Takes a free thread or starts the first one. If all threads are busy, waits for one. */
   #acquire(): ReplicaThread | Promise<ReplicaThread> {
     for (let free = this.#free.pop(); free; free = this.#free.pop()) {
       clearTimeout(this.#idle.get(free));
@@ -146,7 +154,19 @@ export class ReplicaPool implements PipelineReplicas {
       if (!free.hasEnded) return free;
       this.#threads.delete(free);
     }
-    return this.#threads.size < MAX_THREADS ? this.#spawn() : new Promise((resolve) => this.#waiting.push(resolve));
+    if (this.#threads.size === 0) return this.#spawn();
+    const { promise, resolve } = Promise.withResolvers<ReplicaThread>();
+    this.#waiting.push(resolve);
+    if (this.#waiting.length === 1) this.#restartStallTimer();
+    return promise;
+  }
+
+  #restartStallTimer(): void {
+    clearTimeout(this.#stallTimer);
+    if (this.#waiting.length === 0) return;
+    this.#stallTimer = setTimeout(() => {
+      if (this.#threads.size < MAX_THREADS) this.#release(this.#spawn());
+    }, STALLED_MS).unref();
   }
 
   #spawn(): ReplicaThread {
@@ -158,6 +178,7 @@ export class ReplicaPool implements PipelineReplicas {
   #release(thread: ReplicaThread): void {
     if (thread.hasEnded) this.#threads.delete(thread);
     const nextWaiter = this.#waiting.shift();
+    this.#restartStallTimer();
     if (nextWaiter) nextWaiter(thread.hasEnded ? this.#spawn() : thread);
     else if (!thread.hasEnded) {
       this.#free.push(thread);

@@ -23,6 +23,9 @@ interface PendingReplicaRequest {
   reject(error: unknown): void;
 }
 
+/** V8's default would add 45 MB to the process after a few large writes. */
+const YOUNG_GENERATION_MB = 12;
+
 /** A worker thread that runs an API server replica. It handles one request at a time. */
 export class ReplicaThread {
   readonly #worker: Worker;
@@ -51,6 +54,7 @@ export class ReplicaThread {
       transferList: [main.port2, syncChannel.port2],
       // Do not inherit Node's options, so that modules preloaded into the process are not loaded into this thread too.
       execArgv: [],
+      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
       env: { ...process.env, NODE_OPTIONS: "" },
     });
 
