@@ -1,10 +1,8 @@
-import { createHash } from "node:crypto";
 import type { Socket } from "node:net";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { ApiGroup } from "../../api/kinds/groups.js";
 import { APISERVER_FLAGS } from "../../api/kinds/releases/apiserver-flags.js";
 import { valuesInRelease } from "../../api/kinds/releases/index.js";
-import { goJson } from "../../api/machinery/go-json.js";
 import type { DiscoveredVersion } from "../aggregation/discovery.js";
 import type { Aggregator } from "../aggregation/index.js";
 import type { OpenIdDocuments } from "../auth/serviceaccounts/discovery.js";
@@ -17,14 +15,15 @@ import { versionInfo } from "../version.js";
 import { routeAccepts } from "./accept.js";
 import { registeredGroups } from "./aggregator.js";
 import { type ControlEndpoints, serveControl } from "./control.js";
-import { aggregateDiscovery, apiGroup, apiGroupList, apiVersions, resourceList } from "./discovery.js";
+import { apiGroup, apiGroupList, apiVersions } from "./discovery.js";
+import { documentsOf } from "./discovery-cache.js";
 import { serveFlowControlDump } from "./flow-dump.js";
 import { healthPaths, ServerHealth } from "./health.js";
 import { type NegotiatedMediaType, negotiate, negotiateAggregated, routeNotAcceptable } from "./negotiate.js";
 import type { NonResourceHandler, NonResourceRequest } from "./non-resource-request.js";
 import { openApiHandler } from "./openapi.js";
 import { type ProfileRecorder, pprofHandler } from "./pprof/index.js";
-import { sendRawJson, sendValue } from "./respond.js";
+import { sendConstant, sendRawJson, sendValue } from "./respond.js";
 import { ZPages } from "./zpages.js";
 
 const JSON_ONLY = ["application/json"];
@@ -222,7 +221,11 @@ async function serveAggregatedDiscovery(
   accepted: NegotiatedMediaType,
 ): Promise<void> {
   const remote = await discoverAggregated(aggregator, kinds, groups);
-  return sendAggregated(call, aggregateDiscovery(groups, kinds.all, remote), accepted);
+  const { document, etag } = documentsOf(kinds.all).aggregated(call.parts[0], groups, remote);
+  const { request, reply } = call;
+  reply.header("etag", etag).header("vary", "Accept").header("cache-control", "public");
+  if (request.headers["if-none-match"] !== etag) return sendConstant(reply, document, accepted);
+  reply.code(304).send();
 }
 
 async function serveResourceList(
@@ -239,13 +242,8 @@ async function serveResourceList(
   }
   if (request.method !== "GET") throw methodNotSupported();
 
-  const { accept } = request.headers;
-  const versionKinds = kinds.all.filter((kind) => kind.group === group.name && kind.version === version);
-  return sendValue(
-    reply,
-    resourceList(group.name, version, versionKinds),
-    negotiate(accept, { allowsTransforms: false }),
-  );
+  const accepted = negotiate(request.headers.accept, { allowsTransforms: false });
+  return sendConstant(reply, documentsOf(kinds.all).resourceList(group.name, version), accepted);
 }
 
 /** Fetches the resources of aggregated APIs in these groups, by `GROUP/VERSION`. */
@@ -265,25 +263,6 @@ async function discoverAggregated(
     }),
   );
   return found;
-}
-
-/**
- * Sends an aggregated discovery document. Its ETag is the hash of Go's JSON encoding, whatever the response's media
- * type. Source: apiserver pkg/endpoints/discovery/aggregated ServeHTTPWithETag.
- */
-async function sendAggregated(
-  { request, reply }: NonResourceRequest,
-  document: ReturnType<typeof aggregateDiscovery>,
-  accepted: NegotiatedMediaType,
-): Promise<void> {
-  const { metadata, items } = document;
-  const etag = `"${createHash("sha512").update(goJson({ metadata, items })).digest("hex").toUpperCase()}"`;
-  reply.header("etag", etag).header("vary", "Accept").header("cache-control", "public");
-  if (request.headers["if-none-match"] === etag) {
-    reply.code(304).send();
-    return;
-  }
-  return sendValue(reply, document, accepted);
 }
 
 function listRootPaths(options: NonResourceOptions): string[] {

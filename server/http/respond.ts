@@ -1,6 +1,8 @@
+import { Readable } from "node:stream";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import { quote } from "../../api/machinery/field.js";
+import { memoize } from "../../api/machinery/memoize.js";
 import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 import type { KeyValue } from "../../storage/store.js";
 import { indentJson, listFrame, mapListFrame, stringify, withTypeMeta } from "../codec/encode.js";
@@ -10,8 +12,8 @@ import { ApiError, badRequest, bareInternalError, notAcceptable, type Status } f
 import { decodeEntry } from "../objects/entries.js";
 import type { ListPage } from "../pipeline/contracts/responses.js";
 import type { VerbResponse } from "../pipeline/contracts/types.js";
-import { acceptsGzip, compress, GZIP_THRESHOLD } from "./compress.js";
-import { compressList, exceedsSize, joinList, type ListParts, streamList } from "./compressed-list.js";
+import { acceptsGzip, GZIP_THRESHOLD, gzipBody, gzipLevel } from "./compress.js";
+import { exceedsSize, joinList, type ListParts, streamList } from "./list-output.js";
 import type { NegotiatedMediaType } from "./negotiate.js";
 import { getProtobufEncoder, type ProtobufResponseEncoder } from "./protobuf.js";
 import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
@@ -85,30 +87,25 @@ async function send(
   );
 }
 
-/**
- * Sends a body, gzipping it if it is large and the client accepts gzip. Source: responsewriters deferredResponseWriter.
- */
-async function sendBytes(reply: FastifyReply, bytes: Buffer): Promise<void> {
-  if (bytes.length <= GZIP_THRESHOLD || !acceptsGzip(reply.request.headers["accept-encoding"])) {
-    reply.send(bytes);
+/** Sends a large body, gzipped if the client accepts that. Source: responsewriters deferredResponseWriter. */
+function sendLarge(reply: FastifyReply, body: Readable): void {
+  const { headers, raw } = reply.request;
+  if (!acceptsGzip(headers["accept-encoding"])) {
+    reply.send(body);
     return;
   }
-  const compressed = await compress(bytes);
-  reply.header("content-encoding", "gzip").header("vary", "Accept-Encoding").send(compressed);
+  reply.header("content-encoding", "gzip").header("vary", "Accept-Encoding");
+  reply.send(gzipBody(body, gzipLevel(raw)));
 }
 
-/**
- * Sends a list. A large list is gzipped if the client accepts that, and streamed otherwise. Compression reuses cached
- * groups of items.
- */
-async function sendList(reply: FastifyReply, list: ListParts): Promise<void> {
-  if (!exceedsSize(list, GZIP_THRESHOLD)) reply.send(joinList(list));
-  else if (!acceptsGzip(reply.request.headers["accept-encoding"])) reply.send(streamList(list));
-  else
-    reply
-      .header("content-encoding", "gzip")
-      .header("vary", "Accept-Encoding")
-      .send(await compressList(list));
+function sendBytes(reply: FastifyReply, bytes: Buffer): void {
+  if (bytes.length > GZIP_THRESHOLD) sendLarge(reply, Readable.from([bytes]));
+  else reply.send(bytes);
+}
+
+function sendList(reply: FastifyReply, list: ListParts): void {
+  if (exceedsSize(list, GZIP_THRESHOLD)) sendLarge(reply, streamList(list));
+  else reply.send(joinList(list));
 }
 
 /** Wraps an object that has apiVersion and kind as a response body. */
@@ -192,54 +189,65 @@ const listMetadataOf = (page: ListPage) => ({
   ...(page.shardSelector ? { shardInfo: { selector: page.shardSelector } } : {}),
 });
 
-function encodeJsonList(page: ListPage): ListParts {
+const metadataOf = (entry: KeyValue, kind: Kind, version = "v1"): object =>
+  toPartialObjectMetadata(kind, decodeEntry(entry, kind), version);
+
+function encodeJsonList(page: ListPage, isMetadataOnly: boolean): ListParts {
   const { kind, entries } = page;
   const metadata = listMetadataOf(page);
+  if (isMetadataOnly) {
+    const frame = listFrame("meta.k8s.io/v1", "PartialObjectMetadataList", metadata);
+    return { ...frame, entries, encodeItem: (entry) => Buffer.from(stringify(metadataOf(entry, kind))) };
+  }
   const apiVersion = apiVersionOf(kind);
   const listKind = kind.listKind ?? `${kind.kind}List`;
-  const encodeItem = (entry: KeyValue): Buffer => entry.bytes;
-  if (kind.schema.builtIn)
-    return { ...listFrame(apiVersion, listKind, metadata), encodingKey: "json", entries, encodeItem };
-  return {
-    ...mapListFrame(apiVersion, listKind, withSortedKeys(metadata)),
-    encodingKey: `json ${kind.schema.name}`,
-    entries,
-    encodeItem,
-  };
+  const frame = kind.schema.builtIn
+    ? listFrame(apiVersion, listKind, metadata)
+    : mapListFrame(apiVersion, listKind, withSortedKeys(metadata));
+  return { ...frame, entries, encodeItem: (entry) => entry.bytes };
 }
 
-async function sendFullObjects(reply: FastifyReply, page: ListPage, accepted: NegotiatedMediaType): Promise<void> {
+async function encodeProtobufList(
+  encoder: ProtobufResponseEncoder,
+  page: ListPage,
+  isMetadataOnly: boolean,
+): Promise<ListParts> {
+  const { kind, entries } = page;
+  const type = isMetadataOnly
+    ? encoder.metadataListType((entry) => metadataOf(entry, kind))
+    : encoder.objectListType(kind, decodeEntry);
+  // The list begins with its length, so all items are encoded first. They are cached.
+  await forEachYielding(entries, type.encodeEntry);
+  return encoder.encodeList(type, listMetadataOf(page), entries);
+}
+
+/** Sends a list of whole objects, or of their metadata. */
+async function sendItems(reply: FastifyReply, page: ListPage, accepted: NegotiatedMediaType): Promise<void> {
+  const isMetadataOnly = accepted.as === "PartialObjectMetadataList";
+  const json = (): Buffer => joinList(encodeJsonList(page, isMetadataOnly)).subarray(0, -NEWLINE.length);
   const needsReformatting =
     accepted.mediaType === "application/yaml" ||
     (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request)));
-  if (needsReformatting)
-    return send(reply, 200, accepted, {
-      json: () => joinList(encodeJsonList(page)).subarray(0, -NEWLINE.length),
-      protobuf: () => undefined,
-    });
+  if (needsReformatting) return send(reply, 200, accepted, { json, protobuf: () => undefined });
 
-  reply.request.audit?.logResponseObject(undefined, () => joinList(encodeJsonList(page)).toString("utf8").trimEnd());
-  const { kind, entries } = page;
+  reply.request.audit?.logResponseObject(undefined, () => json().toString("utf8"));
   const protobufEncoder = await getProtobufEncoder(accepted.mediaType);
-  if (protobufEncoder)
-    await forEachYielding(entries, (entry) => protobufEncoder.cacheEncodedEntry(entry, kind, decodeEntry));
-
-  reply.code(200).header("content-type", accepted.mediaType + (accepted.parameters ?? ""));
-  if (!protobufEncoder) return sendList(reply, encodeJsonList(page));
-  const protobufList = protobufEncoder.encodeList(kind, listMetadataOf(page), entries, decodeEntry);
-  return sendList(reply, { ...protobufList, encodingKey: `protobuf ${kind.schema.name}`, entries });
+  const list = protobufEncoder
+    ? await encodeProtobufList(protobufEncoder, page, isMetadataOnly)
+    : encodeJsonList(page, isMetadataOnly);
+  sendList(reply.code(200).header("content-type", accepted.mediaType + (accepted.parameters ?? "")), list);
 }
 
 /** Sends one page of a list, as full objects, a Table or a PartialObjectMetadataList. */
 export async function sendPage(reply: FastifyReply, page: ListPage, rendering: ResponseOptions): Promise<void> {
   const { accepted } = rendering;
-  if (!accepted.as) return sendFullObjects(reply, page, accepted);
+  if (!accepted.as) return sendItems(reply, page, accepted);
 
   const { kind } = page;
   const metadata = listMetadataOf(page);
   const version = accepted.version ?? "v1";
-  const objects = page.entries.map((entry) => decodeEntry(entry, kind));
   if (accepted.as === "Table") {
+    const objects = page.entries.map((entry) => decodeEntry(entry, kind));
     // Upstream's table convertors copy the list's metadata field by field, and omit this one.
     const { shardInfo: _, ...tableMetadata } = metadata;
     const table = toTable(kind, objects, tableMetadata, { ...tableOptions(rendering, version), isList: true });
@@ -250,13 +258,12 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
       `you requested PartialObjectMetadata, but the requested object is a list (*${goType(kind)}List)`,
     );
 
-  const body = {
-    kind: "PartialObjectMetadataList",
-    apiVersion: `meta.k8s.io/${version}`,
-    metadata,
-    // Upstream appends to a nil slice, so an empty list is null.
-    items: objects.length ? objects.map((object) => toPartialObjectMetadata(kind, object, version)) : null,
-  };
+  if (version === "v1" && page.entries.length > 0) return sendItems(reply, page, accepted);
+
+  // The fields of v1beta1 have other numbers than those of all other lists. Upstream appends to a nil slice, so an empty
+  // list is null.
+  const items = page.entries.length > 0 ? page.entries.map((entry) => metadataOf(entry, kind, version)) : null;
+  const body = { kind: "PartialObjectMetadataList", apiVersion: `meta.k8s.io/${version}`, metadata, items };
   return send(reply, 200, accepted, valueBody(body));
 }
 
@@ -278,6 +285,17 @@ export async function sendStatus(
 /** Sends an object that is not an API resource, such as a discovery document. */
 export const sendValue = (reply: FastifyReply, value: object, accepted: NegotiatedMediaType): Promise<void> =>
   send(reply, 200, accepted, valueBody(value));
+
+const cachedBodyOf = memoize((document: object): ResponseBody => {
+  const body = valueBody(document);
+  let json: Buffer | undefined;
+  let protobuf: Buffer | undefined;
+  return { json: () => (json ??= body.json()), protobuf: (encoder) => (protobuf ??= body.protobuf(encoder)) };
+}, new WeakMap());
+
+/** Like `sendValue`, but encodes the document only once. It must never change. */
+export const sendConstant = (reply: FastifyReply, document: object, accepted: NegotiatedMediaType): Promise<void> =>
+  send(reply, 200, accepted, cachedBodyOf(document));
 
 /** Sends indented JSON without negotiation, as upstream does in some places. Source: responsewriters.WriteRawJSON. */
 export function sendRawJson(reply: FastifyReply, value: object, code = 200): void {

@@ -2,7 +2,8 @@
  * Builds a Kind from a version of a CRD, with the same hooks as a built-in kind. Sources: apiextensions-apiserver
  * pkg/apiserver/customresource_handler.go, pkg/registry/customresource/{strategy,status_strategy}.go.
  */
-import { cloneJson, setOwnProperty } from "../../machinery/exact.js";
+import { hash } from "node:crypto";
+import { cloneJson, setOwnProperty, stringifyLossless } from "../../machinery/exact.js";
 import { formatGoValue, sameJson } from "../go-fmt.js";
 import { compareVersions } from "../groups.js";
 import {
@@ -95,11 +96,18 @@ class DefinedVersions implements CustomKindVersions {
 class LazySchema implements CustomSchema {
   readonly builtIn = false;
   #structural: Structural | undefined;
+  #digest: string | undefined;
 
   constructor(
     readonly name: string,
     private readonly props: JSONSchemaProps,
+    private readonly origin: object,
   ) {}
+
+  get digest(): string {
+    this.#digest ??= hash("sha256", stringifyLossless(this.origin), "base64");
+    return this.#digest;
+  }
 
   get structural(): Structural {
     this.#structural ??= toStructural(this.props);
@@ -132,6 +140,7 @@ function makeKind(
   const schema = new LazySchema(
     `${reversedGroup}.${version.name}.${names.kind}`,
     version.schema?.openAPIV3Schema ?? { "x-kubernetes-preserve-unknown-fields": true },
+    { group, names, scope: spec.scope, version },
   );
   const rules = lazyObjectRules(schema, subresources?.scale);
   const defaults = (object: ApiObject): void => applyDefaults(object, schema.structural);

@@ -19,6 +19,8 @@ export interface CustomSchema {
   readonly name: string;
   /** The parsed schema. It is absent if the CRD preserves all unknown fields. */
   readonly structural?: Structural;
+  /** A hash of all that the CRD says about this version, including its names and subresources. */
+  readonly digest?: string;
 }
 
 /**

@@ -9,6 +9,7 @@ import { encodeMessage, measureMessage } from "./members.js";
 
 const META = "io.k8s.apimachinery.pkg.apis.meta";
 const LIST_META = `${META}.v1.ListMeta`;
+const PARTIAL_OBJECT_METADATA = `${META}.v1.PartialObjectMetadata`;
 
 /** Parses a stored object, unless it is parsed already. */
 type EntryDecoder = (entry: KeyValue, kind: Kind) => object;
@@ -31,7 +32,7 @@ function entryMessage(entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): B
  */
 function findStructName(apiVersion: string, kind: string): string | undefined {
   const [group, version] = apiVersion.includes("/") ? (apiVersion.split("/") as [string, string]) : ["", apiVersion];
-  if (group === "meta.k8s.io" && kind === "PartialObjectMetadata") return `${META}.v1.PartialObjectMetadata`;
+  if (group === "meta.k8s.io" && kind === "PartialObjectMetadata") return PARTIAL_OBJECT_METADATA;
   // Default to v1, because the discovery documents of the legacy API have no apiVersion. Source: discovery
   // stripVersionEncoder
   const name =
@@ -69,25 +70,38 @@ export function measureProtobuf(
 export const encodeEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer =>
   wrapInEnvelope(apiVersionOf(kind), kind.kind, entryMessage(entry, kind, decodeEntry));
 
-/** Encodes a stored object and caches the result, so that a later list response can be built quickly. */
-export const cacheEncodedEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): void =>
-  void entryMessage(entry, kind, decodeEntry);
+/** The type of a list, and the encoder of its items, which caches them. */
+interface ProtobufListType {
+  readonly apiVersion: string;
+  readonly kind: string;
+  encodeEntry(entry: KeyValue): Buffer;
+}
+
+export const objectListType = (kind: Kind, decodeEntry: EntryDecoder): ProtobufListType => ({
+  apiVersion: apiVersionOf(kind),
+  kind: kind.listKind ?? `${kind.kind}List`,
+  encodeEntry: (entry) => entryMessage(entry, kind, decodeEntry),
+});
+
+/** An entry in another API version is another object, so the kind is not part of the key. */
+const metadataCache = new WeakMap<KeyValue, Buffer>();
+
+/** `metadataOf` returns an entry's PartialObjectMetadata. */
+export const metadataListType = (metadataOf: (entry: KeyValue) => object): ProtobufListType => ({
+  apiVersion: "meta.k8s.io/v1",
+  kind: "PartialObjectMetadataList",
+  encodeEntry: (entry) =>
+    metadataCache.getOrInsertComputed(entry, () => encodeMessage(PARTIAL_OBJECT_METADATA, metadataOf(entry))),
+});
 
 /** Encodes a list of stored objects as separate framing and item buffers. `metadata` is the ListMeta. */
 export function encodeList(
-  kind: Kind,
+  { apiVersion, kind, encodeEntry }: ProtobufListType,
   metadata: object,
   entries: readonly KeyValue[],
-  decodeEntry: EntryDecoder,
-): ListFrame & { encodeItem(entry: KeyValue): Buffer } {
-  const messages = entries.map((entry) => entryMessage(entry, kind, decodeEntry));
-  const frame = listEnvelope(
-    apiVersionOf(kind),
-    kind.listKind ?? `${kind.kind}List`,
-    encodeMessage(LIST_META, metadata),
-    messages,
-  );
-  return { ...frame, encodeItem: (entry) => encodeListItem(entryMessage(entry, kind, decodeEntry)) };
+): ListFrame & { readonly entries: readonly KeyValue[]; encodeItem(entry: KeyValue): Buffer } {
+  const frame = listEnvelope(apiVersion, kind, encodeMessage(LIST_META, metadata), entries.map(encodeEntry));
+  return { ...frame, entries, encodeItem: (entry) => encodeListItem(encodeEntry(entry)) };
 }
 
 export { watchFrame } from "./envelope.js";

@@ -2,6 +2,8 @@
 
 import { ALL_VERBS, type Kind } from "../../../api/kinds/kind.js";
 import type { CustomSchema } from "../../../api/kinds/schema/schema.js";
+import { compareValues } from "../../../api/machinery/compare.js";
+import { setOwnProperty } from "../../../api/machinery/exact.js";
 import { CUSTOM_PATCH_TYPES } from "../../pipeline/verbs/patch.js";
 import { type OpenApiDocument, type OpenApiOperation, type Param, type Payload, STATUS_DESCRIPTIONS } from "./model.js";
 import { metaParams, type ParamDescriptionLookup, pathParam, prettyParam } from "./options.js";
@@ -296,14 +298,18 @@ const KEYWORDS = new Set(
     /\s+/,
   ),
 );
-/** The sort key of each keyword: its zero-padded position, which sorts before the name of any extension. */
-const KEYWORD_ORDER = new Map([...KEYWORDS].map((keyword, i) => [keyword, String(i).padStart(2, "0")]));
+const KEYWORD_ORDER = new Map([...KEYWORDS].map((keyword, i) => [keyword, i]));
+/** Extensions come after all keywords. */
+const positionOf = (key: string): number => KEYWORD_ORDER.get(key) ?? KEYWORDS.size;
+const byKeyword = (a: string, b: string): number => positionOf(a) - positionOf(b) || compareValues(a, b);
 
 /** Sorts the keys of a map, as Go writes them. */
-const sortKeys = (map: OpenApiDocument, sortKey = (key: string): string => key): OpenApiDocument =>
-  Object.fromEntries(Object.entries(map).sort(([a], [b]) => (sortKey(a) < sortKey(b) ? -1 : 1)));
-const sortKeywords = (schema: OpenApiDocument): OpenApiDocument =>
-  sortKeys(schema, (key) => KEYWORD_ORDER.get(key) ?? key);
+function sortKeys(map: OpenApiDocument, compare: typeof byKeyword = compareValues): OpenApiDocument {
+  const sorted: OpenApiDocument = {};
+  for (const key of Object.keys(map).sort(compare)) setOwnProperty(sorted, key, map[key]);
+  return sorted;
+}
+const sortKeywords = (schema: OpenApiDocument): OpenApiDocument => sortKeys(schema, byKeyword);
 const ONLY_V3 = new Set(["allOf", "oneOf", "anyOf", "not", "nullable", "default"]);
 
 function isPublishedKeyword(key: string, version: 2 | 3): boolean {
@@ -345,16 +351,17 @@ function toPublishedSchema(
   embeddedProperties: () => OpenApiDocument,
 ): OpenApiDocument {
   const result: OpenApiDocument = {};
-  const publishAll = (map: unknown): OpenApiDocument =>
-    Object.fromEntries(
-      Object.entries(map as Record<string, OpenApiDocument>).map(([key, document]) => [
-        key,
-        toPublishedSchema(document, version, embeddedProperties),
-      ]),
-    );
-  for (const [key, value] of Object.entries(version === 2 ? readableInV2(schema) : schema)) {
+  const publishAll = (schemas: Record<string, OpenApiDocument>): OpenApiDocument => {
+    const published: OpenApiDocument = {};
+    for (const name in schemas)
+      setOwnProperty(published, name, toPublishedSchema(schemas[name], version, embeddedProperties));
+    return published;
+  };
+  const source = version === 2 ? readableInV2(schema) : schema;
+  for (const key in source) {
+    const value = source[key];
     if (!isPublishedKeyword(key, version)) continue;
-    if (key === "properties") result[key] = publishAll(value);
+    if (key === "properties") result[key] = publishAll(value as Record<string, OpenApiDocument>);
     else if (isSubschema(key, value)) result[key] = toPublishedSchema(value, version, embeddedProperties);
     else result[key] = value;
   }

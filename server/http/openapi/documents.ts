@@ -2,11 +2,14 @@
  * Builds and caches the OpenAPI documents: one v2 document for all kinds, and a v3 document for each group version,
  * group and root path.
  */
+
 import type { Kind } from "../../../api/kinds/kind.js";
 import { DEFAULT_RELEASE, DEFAULT_VERSION, type Release } from "../../../api/kinds/releases/index.js";
 import { getBuiltInKinds } from "../../../api/kinds/releases/kinds.js";
 import { type Descriptions, loadDescriptions } from "../../../api/kinds/schema/descriptions.js";
+import type { CustomSchema } from "../../../api/kinds/schema/schema.js";
 import { escapeGoJson } from "../../../api/machinery/go-json.js";
+import manifest from "../../../package.json" with { type: "json" };
 import { customRoutes, defineCustom } from "./custom.js";
 import { HASHES } from "./hashes.js";
 import { buildLeanDocument } from "./lean.js";
@@ -15,7 +18,7 @@ import { groupRoute, ROOT_DOCUMENTS, versionRoute } from "./non-resource.js";
 import { encode } from "./protobuf/encode.js";
 import { V2_MESSAGES } from "./protobuf/v2.js";
 import { V3_MESSAGES } from "./protobuf/v3.js";
-import { type RenderedDocument, render, renderOnDemand } from "./rendered.js";
+import { hashOf, type RenderedDocument, render, renderOnDemand } from "./rendered.js";
 import { resourceRoutes } from "./routes.js";
 import { OpenApiSchemaBuilder, type OpenApiScope } from "./schemas.js";
 import { buildDocumentV2 } from "./v2.js";
@@ -106,8 +109,16 @@ function versionDocument(groupVersion: GroupVersion, sources: DocumentSources): 
   );
 }
 
-const customDocument = (groupVersion: GroupVersion, sources: DocumentSources, now: Date): RenderedDocument =>
-  renderOnDemand(() => serializeDocument(versionDocument(groupVersion, sources)), now, protobufV3);
+/**
+ * Upstream hashes the document. Here, the hash covers what the document is made from, so that the index renders none.
+ * kubectl caches a document by its hash for a year, so it must also differ between versions of mockube.
+ */
+function customDocument(groupVersion: GroupVersion, sources: DocumentSources, now: Date): RenderedDocument {
+  const { version, features } = sources.release;
+  const digests = groupVersion.kinds.map(({ schema }) => (schema as CustomSchema).digest);
+  const hash = hashOf(Buffer.from(JSON.stringify([manifest.version, version, features, digests])));
+  return renderOnDemand(() => serializeDocument(versionDocument(groupVersion, sources)), now, protobufV3, hash);
+}
 
 const protobufV3 = (document: OpenApiDocument): Buffer => encode(V3_MESSAGES, "Document", document);
 const serializeDocument = (document: OpenApiDocument): string => escapeGoJson(JSON.stringify(document));

@@ -11,13 +11,14 @@ export interface RenderedDocument {
   /** Compresses the JSON or protobuf encoding, and caches the result. */
   gzip(encoded: Buffer): Promise<Buffer>;
   /**
-   * The SHA-512 of the JSON in upper-case hex. In quotes, it is the ETag of both the JSON and the protobuf encoding.
+   * A SHA-512 in upper-case hex, which changes whenever the JSON does. In quotes, it is the ETag of both the JSON and the
+   * protobuf encoding.
    */
   readonly hash: string;
   readonly lastModified: Date;
 }
 
-const hashOf = (json: Buffer): string => createHash("sha512").update(json).digest("hex").toUpperCase();
+export const hashOf = (json: Buffer): string => createHash("sha512").update(json).digest("hex").toUpperCase();
 const compress = (encoded: Buffer): Promise<Buffer> => promisify(gzip)(encoded, { level: 1 });
 // Documents are kept only as JSON and parsed when needed, because a parsed document takes many times as much memory.
 const parseDocument = (json: Buffer): OpenApiDocument => JSON.parse(json.toString("utf8")) as OpenApiDocument;
@@ -50,18 +51,18 @@ export function render(
 }
 
 /**
- * Like `render`, but lets the JSON be garbage collected, and serializes it again when needed. This saves memory with
- * hundreds of CRDs, because the `/openapi/v3` index needs only each document's hash.
+ * Like `render`, but lets the JSON be garbage collected, and serializes it again when needed, which saves memory with
+ * hundreds of CRDs.
  */
 export function renderOnDemand(
   serialize: () => string,
   lastModified: Date,
   toProtobuf: (document: OpenApiDocument) => Buffer,
+  hash: string,
 ): RenderedDocument {
-  const first = Buffer.from(serialize());
-  let cache = new WeakRef(first);
+  let cache: WeakRef<Buffer> | undefined;
   const json = (): Buffer => {
-    const cached = cache.deref();
+    const cached = cache?.deref();
     if (cached) return cached;
     const rendered = Buffer.from(serialize());
     cache = new WeakRef(rendered);
@@ -73,7 +74,7 @@ export function renderOnDemand(
     },
     protobuf: () => toProtobuf(parseDocument(json())),
     gzip: compress,
-    hash: hashOf(first),
+    hash,
     lastModified,
   };
 }

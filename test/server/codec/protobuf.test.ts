@@ -11,8 +11,14 @@ import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
 import { unwrapEnvelope } from "../../../server/codec/protobuf/envelope.js";
 import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 import { getMessageDescriptor } from "../../../server/codec/protobuf/messages.js";
-import { encodeList, encodeProtobuf, measureProtobuf, watchFrame } from "../../../server/codec/protobuf/response.js";
-import { joinList } from "../../../server/http/compressed-list.js";
+import {
+  encodeList,
+  encodeProtobuf,
+  measureProtobuf,
+  objectListType,
+  watchFrame,
+} from "../../../server/codec/protobuf/response.js";
+import { joinList } from "../../../server/http/list-output.js";
 import type { KeyValue } from "../../../storage/store.js";
 import { decodeJson } from "./decode-json.js";
 import { filled } from "./filled.js";
@@ -84,9 +90,7 @@ describe("protobuf compatibility with Go", () => {
       return entry.memo as object;
     };
     const whole = (): string =>
-      joinList({ ...encodeList(kind, metadata, entries, objectOf), encodingKey: "protobuf", entries }).toString(
-        "base64",
-      );
+      joinList(encodeList(objectListType(kind, objectOf), metadata, entries)).toString("base64");
     expect(whole()).toBe(list.bytes);
     expect(whole()).toBe(list.bytes);
     expect(parsed).toBe(items.length);

@@ -1,33 +1,19 @@
 import { buffer } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import {
-  compressList,
-  exceedsSize,
-  joinList,
-  type ListParts,
-  streamList,
-} from "../../../server/http/compressed-list.js";
-import { compressPart, joinGzipParts, uncompressedPart } from "../../../server/http/gzip-parts.js";
+import { gzipBody, gzipLevel } from "../../../server/http/compress.js";
+import { exceedsSize, joinList, type ListParts, streamList } from "../../../server/http/list-output.js";
 import type { KeyValue } from "../../../storage/store.js";
 
-describe("joinGzipParts", () => {
-  it("joins separately compressed parts into a single gzip member", async () => {
-    const texts = ["head", "", "a".repeat(100_000), "\u{1f600}é", JSON.stringify({ some: "json" }).repeat(5000)].map(
-      (text) => Buffer.from(text),
-    );
-    const parts = await Promise.all(texts.map(compressPart));
-    const stream = joinGzipParts([
-      uncompressedPart(Buffer.from("first")),
-      ...parts,
-      uncompressedPart(Buffer.from("last"), true),
-    ]);
-    // gunzip checks length and CRC, and would stop at the end of a first member
-    expect(gunzipSync(stream).toString()).toBe(`first${Buffer.concat(texts)}last`);
-    expect(stream.indexOf(Buffer.from([0x1f, 0x8b, 8]), 1)).toBe(-1);
+describe("gzipLevel", () => {
+  it.each([
+    ["127.0.0.1", 0],
+    ["::1", 0],
+    ["192.168.1.20", 1],
+    [undefined, 1],
+  ])("is for a client at %s: %i", (remoteAddress, level) => {
+    expect(gzipLevel({ socket: { remoteAddress } } as never)).toBe(level);
   });
-  it("produces valid gzip for empty content", () =>
-    expect(gunzipSync(joinGzipParts([uncompressedPart(Buffer.alloc(0), true)]))).toHaveLength(0));
 });
 
 describe("list compression and streaming", () => {
@@ -38,10 +24,9 @@ describe("list compression and streaming", () => {
     bytes: Buffer.from(JSON.stringify({ metadata: { name: `web-${i}`, resourceVersion: String(revision) } })),
     memo: undefined,
   });
-  const listOf = (entries: readonly KeyValue[], seen: KeyValue[] = [], separator = ","): ListParts => ({
-    encodingKey: "json",
+  const listOf = (entries: readonly KeyValue[], seen: KeyValue[] = []): ListParts => ({
     head: Buffer.from('{"items":['),
-    separator: Buffer.from(separator),
+    separator: Buffer.from(","),
     tail: Buffer.from("]}\n"),
     entries,
     encodeItem(each) {
@@ -51,16 +36,17 @@ describe("list compression and streaming", () => {
   });
   const entries = Array.from({ length: 1000 }, (_, i) => entry(i));
 
-  it.each([0, 1, 2, 63, 257, 1000])("round-trips a list of %i items", async (count) => {
-    const list = listOf(entries.slice(0, count));
-    expect(gunzipSync(await compressList(list)).equals(joinList(list))).toBe(true);
-    expect(String(await buffer(streamList(list)))).toBe(String(joinList(list)));
+  it.each([0, 1, 2, 1000, 30_000])("round-trips a list of %i items", async (count) => {
+    const list = listOf(Array.from({ length: count }, (_, i) => entry(i)));
+    const text = `{"items":[${list.entries.map(({ bytes }) => bytes).join()}]}\n`;
+    expect(String(joinList(list))).toBe(text);
+    for (const level of [0, 1]) expect(String(gunzipSync(await buffer(gzipBody(streamList(list), level))))).toBe(text);
   });
-  it("round-trips a list without separators", async () => {
-    const fresh = Array.from({ length: 200 }, (_, i) => entry(i));
-    const list = listOf(fresh, [], "");
-    expect(gunzipSync(await compressList(list)).equals(joinList(list))).toBe(true);
-    expect(String(await buffer(streamList(list)))).toBe(String(joinList(list)));
+  it("fails the compressed stream if an item cannot be encoded", async () => {
+    const encodeItem = (): never => {
+      throw new Error("unreadable");
+    };
+    await expect(buffer(gzipBody(streamList({ ...listOf(entries), encodeItem }), 0))).rejects.toThrow("unreadable");
   });
   it("encodes an uncompressed list lazily as it is read", async () => {
     const seen: KeyValue[] = [];
@@ -70,23 +56,6 @@ describe("list compression and streaming", () => {
     expect(seen.length).toBeLessThan(large.length / 2);
     await pieces.return?.();
     expect((await buffer(streamList(listOf(large)))).equals(joinList(listOf(large)))).toBe(true);
-  });
-  it("recompresses only the items near a change", async () => {
-    await compressList(listOf(entries));
-    const again: KeyValue[] = [];
-    await compressList(listOf(entries, again));
-    expect(again).toEqual([]);
-    const changed = entries.with(500, entry(500, 5000));
-    const seen: KeyValue[] = [];
-    const list = listOf(changed, seen);
-    const packed = await compressList(list);
-    expect(seen.length).toBeGreaterThan(0);
-    expect(seen.length).toBeLessThanOrEqual(256);
-    expect(gunzipSync(packed).equals(joinList(list))).toBe(true);
-    const fewer = changed.toSpliced(100, 1);
-    const rest: KeyValue[] = [];
-    expect(gunzipSync(await compressList(listOf(fewer, rest))).equals(joinList(listOf(fewer)))).toBe(true);
-    expect(rest.length).toBeLessThanOrEqual(512);
   });
   it("stops measuring a list once it exceeds the threshold", () => {
     const seen: KeyValue[] = [];
