@@ -1,4 +1,4 @@
-// Writes the generated parts of docs/API_COVERAGE.md. The code that makes the tables is TypeScript, so esbuild bundles
+// Writes the generated parts of docs/differences.md. The code that makes the tables is TypeScript, so esbuild bundles
 // it in memory first.
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";

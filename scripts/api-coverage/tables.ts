@@ -1,5 +1,5 @@
 /**
- * Generates parts of docs/API_COVERAGE.md from the registry, the list of kube-apiserver's resources, and the notes.
+ * Generates parts of docs/differences.md from the registry, the list of kube-apiserver's resources, and the notes.
  * Pure.
  */
 
@@ -50,14 +50,6 @@ export function rowsOf(kinds: readonly Kind[]): CoverageRow[] {
   });
 }
 
-/** A table whose columns are as wide as their widest cell, so that its source is easy to read. */
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const widths = head.map((cell, i) => Math.max(cell.length, ...rows.map((row) => row[i].length)));
-  const line = (cells: readonly string[]): string =>
-    `| ${cells.map((cell, i) => cell.padEnd(widths[i])).join(" | ")} |`;
-  return [line(head), `| ${widths.map((w) => "-".repeat(w)).join(" | ")} |`, ...rows.map(line)].join("\n");
-}
-
 const summary = (rows: readonly CoverageRow[]): string =>
   [...new Set([DEFAULT_VERSION, NEWEST_VERSION])]
     .map((version) => {
@@ -69,7 +61,10 @@ const summary = (rows: readonly CoverageRow[]): string =>
     })
     .join("\n");
 
-const omitted = (): string => table(["resources", "why"], Object.entries(LEFT_OUT));
+const omitted = (): string =>
+  Object.entries(LEFT_OUT)
+    .map(([group, note]) => `- \`${group}\`: ${note}`)
+    .join("\n");
 
 const PARTS: Readonly<Record<string, (rows: readonly CoverageRow[]) => string>> = {
   summary,

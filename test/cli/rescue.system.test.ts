@@ -42,7 +42,7 @@ it.skipIf(!hasTool("kubectl"))("rescues a frozen cluster with the commands of th
   await expect.poll(() => existsSync(frozen)).toBe(true);
   rmSync(frozen);
 
-  const [, recipe] = /## Rescue a frozen cluster.*?```sh\n(.*?)```/s.exec(read("docs/reference/clusters.md")) ?? [];
+  const [, recipe] = /## Rescue a frozen cluster.*?```sh\n(.*?)```/s.exec(read("docs/troubleshooting.md")) ?? [];
   await run(`${recipe}mockube up --detach`);
   await expect.poll(() => run("kubectl get pods --no-headers")).toMatch(/^bystander-\S+ +1\/1 +Running.*\n$/);
   expect(existsSync(frozen)).toBe(false);

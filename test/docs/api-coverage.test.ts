@@ -6,12 +6,12 @@ import { type CoverageRow, regenerate, rowsOf } from "../../scripts/api-coverage
 import { read } from "../repository/files.js";
 import { CORE_DEFAULT, useTestServer } from "../server/http/support.js";
 
-const DOCUMENT = "docs/API_COVERAGE.md";
+const DOCUMENT = "docs/differences.md";
 const rows = rowsOf(KINDS);
 // pod subresources need the kubelets
 const server = useTestServer({ controllers: true, nodes: 0 });
 
-describe("docs/API_COVERAGE.md", () => {
+describe("docs/differences.md", () => {
   it("matches the kind registry (npm run docs:api-coverage)", () => {
     expect(read(DOCUMENT)).toBe(regenerate(read(DOCUMENT), KINDS));
   });

@@ -57,7 +57,7 @@ describe("the Compose files for real images and the course", () => {
   it("give privileges only to real images, and only documented ones", () => {
     expect([course.cap_add, course.security_opt]).toEqual([undefined, ["no-new-privileges"]]);
     for (const option of [`cap_add: [${real.cap_add?.join(", ")}]`, ...(real.security_opt ?? [])])
-      expect(read("docs/docker.md")).toContain(`| \`${option}\``);
+      expect(read("docs/installation.md")).toContain(`| \`${option}\``);
   });
   it("leave the simulated cluster as the default stage", () => {
     expect(dockerfile.trimEnd().split("\n").at(-1)).toBe(`FROM ${service.build.target}`);

@@ -13,8 +13,8 @@ export interface HelpTopic {
   readonly text: string;
 }
 
-// The list of contents and the next steps are links, which lead nowhere in a terminal.
-const recipes = PAGE.replace(/^\*\*On this page:\*\*.*?\n\n/ms, "").replace(/^## Next steps$.*/ms, "");
+// The list of contents consists of links, which lead nowhere in a terminal.
+const recipes = PAGE.replace(/^\*\*On this page:\*\*.*?\n\n/ms, "");
 const [head = "", ...sections] = recipes.split(/^(?=## )/m);
 const opening = head.replace(/^# .*/, "").trim();
 

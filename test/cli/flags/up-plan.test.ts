@@ -124,8 +124,8 @@ describe("the saved options of a cluster without a name", () => {
     expect(plan({ previous: plan({}).record }).flags.environment).toBeUndefined();
   });
 
-  it("are those that the reference lists", () => {
-    const list = /A cluster without a name saves these options:(.*?)\n\n[^-]/s.exec(read("docs/reference/clusters.md"));
+  it("are those that the manual lists", () => {
+    const list = /A cluster without a name saves these options:(.*?)\n\n[^-]/s.exec(read("docs/clusters.md"));
     const documented = [...(list?.[1] ?? "").matchAll(/`--([a-z-]+)`/g)].map(([, name]) => name);
     expect(documented.toSorted()).toEqual(BEHAVIOUR_KEYS.map(flagName).toSorted());
   });

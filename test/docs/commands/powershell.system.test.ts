@@ -43,7 +43,7 @@ function powerShellSteps(page: string): { command: string; lastLine: string }[] 
 describe.skipIf(!canRunPowerShell)("in PowerShell", () => {
   const main = (): string => path.join(buildOnce(), "../dist/cli/main.js");
 
-  it.each(["README.md", "docs/getting-started.md", "docs/tutorials.md"])("follows %s", async (document) => {
+  it.each(["README.md", "docs/getting-started.md"])("follows %s", async (document) => {
     const { home, run } = createPowerShell(main());
     const steps = powerShellSteps(read(document));
     // The README's shell has its cluster already.

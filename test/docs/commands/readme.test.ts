@@ -25,7 +25,7 @@ describe("the README's test", () => {
 describe("README", () => {
   it("creates the StatefulSet and resolves web-0 without kubectl", async () => {
     const text = read("docs/getting-started.md");
-    const [create, resolve] = marked(text, "sh without-kubectl")!.replaceAll("npx mockube ", "").split("\n");
+    const [create, resolve] = marked(text, "sh without-kubectl")!.replaceAll("mockube ", "").split("\n");
     const home = mkdtempSync(path.join(os.tmpdir(), "mockube-readme-"));
     const surroundings = { cwd: ROOT, env: { HOME: home } };
     const cluster = mockube(["up", "--port", "0", "--dns-port", "0"], surroundings);
@@ -63,12 +63,11 @@ describe("README", () => {
       rmSync(folder, { recursive: true, force: true });
     }
   });
-  it("describes every flag of `mockube up`, and the pages on clusters name only existing ones", () => {
+  it("describes every flag of `mockube up`, and the page on clusters names only existing ones", () => {
     const options = upCommand().options.filter(({ hidden }) => !hidden);
     expect(options.length).toBeGreaterThan(8);
     expect(options.filter(({ description }) => !description)).toEqual([]);
-    const pages = ["docs/clusters.md", "docs/reference/clusters.md"];
-    const named = pages.flatMap((page) => read(page).match(/(?<=`)--[a-z-]+/g) ?? []);
+    const named = read("docs/clusters.md").match(/(?<=`)--[a-z-]+/g) ?? [];
     expect(named).toContain("--name");
     const known = [...upCommand().options, ...downCommand().options].map(({ long }) => long);
     expect(named.filter((flag) => !known.includes(flag))).toEqual([]);
