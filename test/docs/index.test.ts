@@ -48,7 +48,7 @@ describe("links to headings", () => {
 });
 
 describe("the manual", () => {
-  const GENERATED = /\/(API_COVERAGE|commands|library|findings|feature-gates)\.md$/;
+  const GENERATED = /\/(commands|library|findings|feature-gates)\.md$/;
   const handWritten = pages.filter(
     (page) => page.startsWith("docs/") && page !== "docs/README.md" && !GENERATED.test(page),
   );

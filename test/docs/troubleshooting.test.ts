@@ -17,6 +17,7 @@ const SYMPTOMS = ["Pending", "helm install --wait", 'execSync("kubectl …")'];
 /** Messages that the page quotes with example values: the file that builds each, and its fixed parts. */
 const WITH_EXAMPLE_VALUES: Readonly<Record<string, readonly [file: string, pattern: string]>> = {
   "port 6443 on 127.0.0.1 is in use": ["host/user-error.ts", "port … on … is in use"],
+  "cannot write …: permission denied": ["host/user-error.ts", "cannot write …: …permission denied"],
   "store.db is damaged": ["storage/sqlite/open.ts", "… is damaged"],
   "credentials.json is damaged": ["cluster/state/credentials.ts", "… is damaged"],
   "mockube refused to run kubectl with your own kubeconfig": [
