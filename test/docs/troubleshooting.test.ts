@@ -1,11 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { projectFiles, read } from "../repository/files.js";
 
-/** Printed by npm, kubectl or a real program in a pod, so they are not in mockube's source. */
+/** Printed by kubectl or a real program in a pod, so they are not in mockube's source. */
 const FROM_OTHER_PROGRAMS = [
-  "not yet covered by allowScripts",
-  "EACCES",
-  "npm link",
   "The connection to the server localhost:8080 was refused",
   "Unknown stream id 1, discarding message",
   "Metrics API not available",
