@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { addToZone, namespace, queryZone, service, slice } from "./support.js";
 
-const text = readFileSync(new URL("../../docs/reference/dns.md", import.meta.url), "utf8");
+const text = readFileSync(new URL("../../docs/networking.md", import.meta.url), "utf8");
 const block = /```dns\n([\s\S]*?)```/.exec(text)?.[1] ?? "";
 const cases = block
   .split(/\n(?=\S)/)
@@ -24,7 +24,7 @@ const zone = addToZone(
   service("out", { type: "ExternalName", externalName: "www.example.com" }),
 );
 
-describe("docs/reference/dns.md", () => {
+describe("docs/networking.md", () => {
   it("contains example queries", () => expect(cases.length).toBeGreaterThan(10));
   it.each(cases)("shows the actual answer for %s", (question, lines) =>
     expect(queryZone(zone, question)).toEqual([...lines].sort()),

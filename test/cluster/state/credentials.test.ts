@@ -88,7 +88,7 @@ describe("server certificate names", () => {
 });
 
 describe("credentials of a state folder", () => {
-  it("stores the CA certificate and key where docs/reference/access-control.md says", async () => {
+  it("stores the CA certificate and key where docs/access-control.md says", async () => {
     const state = folder();
     await loadCredentials(state, loopback, NOW);
     const { cert, key } = JSON.parse(readFileSync(fileIn(state), "utf8")).certificates.ca;

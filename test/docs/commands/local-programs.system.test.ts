@@ -16,7 +16,7 @@ describe.skipIf(!hasTool("kubectl"))("the examples of local programs", { timeout
   it("runs a program in place of a Deployment's container", async () => {
     const cluster = await startCluster();
     onTestFinished(() => cluster.stop());
-    const markdown = read("docs/what-runs.md").replaceAll("8080", String(await freePort()));
+    const markdown = read("docs/local-programs.md").replaceAll("8080", String(await freePort()));
     await followExample(markdown, "local-program", { KUBECONFIG: cluster.kubeconfigFile });
   });
 

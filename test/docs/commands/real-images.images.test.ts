@@ -8,13 +8,13 @@ import { followExample } from "./terminals.js";
 describe("the examples of real images", { timeout: 600_000 }, () => {
   const project = installedProject();
 
-  it.each(["docs/what-runs.md", "examples/real-images/README.md"])("has working commands in %s", (document) =>
+  it.each(["docs/real-images.md", "examples/real-images/README.md"])("has working commands in %s", (document) =>
     followExample(read(document), "real-image"),
   );
 
   it("forks PostgreSQL for each test", () => {
     symlinkSync(`${ROOT}/node_modules/pg`, `${project.folder}/node_modules/pg`);
-    const code = marked(read("docs/reference/real-images.md"), "js vitest") ?? "";
+    const code = marked(read("docs/real-images.md"), "js vitest") ?? "";
     expect(project.run("db.test.mjs", code, ...VITEST)).toMatch(/Tests +2 passed/);
   });
 
