@@ -36,7 +36,7 @@ def test_plain_unittest(copy_recipe, pytester):
 
 @pytest.mark.skipif(not find_spec("kubernetes"), reason="needs kubernetes")
 def test_in_cluster_configuration(copy_recipe, pytester):
-    copy_recipe("conftest.py", "../../docs/existing-code.md")
+    copy_recipe("conftest.py", "../../docs/testing.md")
     pytester.makepyfile(
         """
         from kubernetes import client, config

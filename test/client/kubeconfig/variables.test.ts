@@ -25,7 +25,7 @@ describe("the variables that override KUBECONFIG", () => {
     ["languages/go/environment.go", /elsewhere = \[\]string\{([^}]*)/],
     ["languages/python/src/pytest_mockube/environment.py", /ELSEWHERE = \(([^)]*)/],
     ["languages/java/src/main/java/mockube/ClientEnvironment.java", /OVERRIDING_VARIABLES = List\.of\(([^)]*)/],
-    ["docs/reference/testing.md", /\| Read by \| Variables \|(.*?)\n\n/s],
+    ["docs/guards.md", /\| Read by \| Variables \|(.*?)\n\n/s],
   ])("are the same in %s", (file, list) => {
     const [, text] = list.exec(readFileSync(path.join(ROOT, file), "utf8")) ?? [];
     expect(text.match(/(?<=["`])[A-Z\d_]+(?=["`])/g)).toEqual(OVERRIDING_VARIABLES);

@@ -1,11 +1,11 @@
-/** Runs the recipe without mounts from docs/kubebuilder.md, with a script in place of the manager. */
+/** Runs the recipe without mounts from docs/operators.md, with a script in place of the manager. */
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, it, onTestFinished } from "vitest";
 import { startCluster } from "../../../cluster/index.js";
 import { pod } from "../fixtures.js";
 
-const GUIDE = path.join(import.meta.dirname, "../../../docs/kubebuilder.md");
+const GUIDE = path.join(import.meta.dirname, "../../../docs/operators.md");
 const CERTIFICATES = "/tmp/k8s-webhook-server/serving-certs";
 const MANAGER = `#!/bin/sh
 cat "\${1#--webhook-cert-path=}/tls.crt"
@@ -15,7 +15,7 @@ echo
 `;
 
 it("turns off leader election after the container's arguments, and finds the certificate without mounts", async () => {
-  const [, recipe = ""] = /^## Without mounts$.*?```yaml\n(.*?)```/ms.exec(readFileSync(GUIDE, "utf8")) ?? [];
+  const [, recipe = ""] = /^### Without mounts$.*?```yaml\n(.*?)```/ms.exec(readFileSync(GUIDE, "utf8")) ?? [];
   const project = mkdtempSync(path.join(inject("scratch"), "kubebuilder-"));
   const config = path.join(project, "mockube.yaml");
   writeFileSync(config, recipe);

@@ -16,7 +16,7 @@ import { marked } from "../../docs/commands/markdown.js";
 import { hasTool } from "../../support/tools.js";
 import { chart, createProject, named } from "./support.js";
 
-const GUIDE = readFileSync(new URL("../../../docs/helm.md", import.meta.url), "utf8");
+const GUIDE = readFileSync(new URL("../../../docs/check.md", import.meta.url), "utf8");
 const blockOfGuide = (info: string): string => marked(GUIDE, info) ?? expect.unreachable(`no block is marked ${info}`);
 
 const renamed = (object: object, name: string): Manifest =>

@@ -1,4 +1,4 @@
-/** Rehearses upgrades with the real Helm and kubectl, and with the commands of docs/helm.md. */
+/** Rehearses upgrades with the real Helm and kubectl, and with the commands of docs/check.md. */
 
 import { spawnSync } from "node:child_process";
 import { readFileSync, truncateSync } from "node:fs";
@@ -23,7 +23,7 @@ import { marked } from "../../docs/commands/markdown.js";
 import { hasTool } from "../../support/tools.js";
 import { CHART_FILE, chart, createProject, named, withClaim } from "./support.js";
 
-const GUIDE = readFileSync(new URL("../../../docs/helm.md", import.meta.url), "utf8");
+const GUIDE = readFileSync(new URL("../../../docs/check.md", import.meta.url), "utf8");
 const blockOfGuide = (info: string): string => marked(GUIDE, info) ?? expect.unreachable(`no block is marked ${info}`);
 const argumentsOfGuide = (info: string): string => blockOfGuide(info).replace("mockube check ", "").trim();
 

@@ -67,8 +67,7 @@ import { afterEach, describe, test } from "node:test";
 import { clusterPerTest } from "mockube/node-test";`;
 
 /** Returns the file of this name from the recipes in the docs. */
-const recipe = (name: string, page = "existing-code"): string =>
-  read(`docs/${page}.md`).split(`// ${name}\n`)[1].split("```")[0];
+const recipe = (name: string): string => read("docs/testing.md").split(`// ${name}\n`)[1].split("```")[0];
 
 const UNSCHEDULABLE_POD =
   '"{ apiVersion: v1, kind: Pod, metadata: { name: far }, spec: { nodeSelector: { a: b }, containers: [{ name: c, image: nginx }] } }"';
@@ -131,7 +130,7 @@ describe("mockube/register", { timeout: 240_000 }, () => {
     async (pool) => {
       for (const name of ["a", "b"])
         cpSync(path.join(APPLICATION, "shared-worker.mjs"), path.join(folder, `${name}.cluster.test.mjs`));
-      const config = recipe("vitest.config.mjs", "reference/testing");
+      const config = recipe("vitest.config.mjs");
       write("fast.config.mjs", config.replace("setupFiles", `pool: "${pool}", testTimeout: 30_000, setupFiles`));
       await expectProtected(/4 passed/, ...VITEST, "--config=fast.config.mjs", "--maxWorkers=1", "--project=cluster");
     },
