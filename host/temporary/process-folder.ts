@@ -1,6 +1,7 @@
 /** The process-wide temporary folder. It outlives individual clusters, and is removed when the process exits. */
+import { rmSync } from "node:fs";
 import { runInThisContext } from "node:vm";
-import { FILE_CALLS, removeEntryByEntry, removeTreeSync } from "../files/remove-tree.js";
+import { removeTreeSync } from "../files/remove-tree.js";
 import { realProcess } from "../processes/real-process.js";
 
 /**
@@ -14,15 +15,15 @@ const processGlobals = realProcess as { [FOLDER_KEY]?: string };
  * Registers an exit handler that removes the folder. Compiled in the main context, because a closure from this module
  * would retain everything that Jest loaded for the test file.
  */
-const removeOnExit: (calls: typeof FILE_CALLS, folder: string) => void = runInThisContext(
-  `(calls, folder) => void process.once("exit", () => (${removeEntryByEntry})(calls, folder))`,
+const removeOnExit: (remove: typeof rmSync, folder: string) => void = runInThisContext(
+  `(remove, folder) => void process.once("exit", () => remove(folder, { recursive: true, force: true }))`,
 );
 
 export const getProcessTempFolder = (): string | undefined => processGlobals[FOLDER_KEY];
 
 export function setProcessTempFolder(folder: string): void {
   processGlobals[FOLDER_KEY] = folder;
-  removeOnExit(FILE_CALLS, folder);
+  removeOnExit(rmSync, folder);
 }
 
 /**

@@ -1,6 +1,5 @@
 /** How the host's file system differs from that of a Linux node. */
 import { randomUUID } from "node:crypto";
-// biome-ignore lint/style/noRestrictedImports: the probe does not run on Windows
 import { existsSync, lstatSync, mkdirSync, readdirSync, rmSync, type Stats, unlinkSync } from "node:fs";
 import { join } from "node:path";
 import { succeeds, unlessThrows } from "../../api/machinery/unless-throws.js";

@@ -2,7 +2,6 @@
  * A folder that lacks a mount point is recreated in the process's root (see root-folder.ts), so its new entries are
  * created there. This module copies those entries back to the user's folder.
  */
-// biome-ignore lint/style/noRestrictedImports: a process has a root of its own only on Linux
 import { cpSync, lstatSync } from "node:fs";
 import path from "node:path";
 import { walk } from "./private-writes.js";

@@ -1,12 +1,11 @@
 import fs from "node:fs";
 import { rm } from "node:fs/promises";
-import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { removeFileSync, removeTreeSync } from "../../../host/files/remove-tree.js";
 
-describe("removal on Windows, where rmSync does nothing", () => {
+describe("removal", () => {
   let home: string;
   const at = (name: string): string => path.join(home, name);
 
@@ -14,15 +13,8 @@ describe("removal on Windows, where rmSync does nothing", () => {
     home = fs.mkdtempSync(path.join(os.tmpdir(), "김 민수-"));
     fs.mkdirSync(at("tree/deep"), { recursive: true });
     fs.writeFileSync(at("tree/deep/é"), "");
-    vi.spyOn(process, "platform", "get").mockReturnValue("win32");
-    vi.spyOn(fs, "rmSync").mockReturnValue();
-    syncBuiltinESMExports();
   });
-  afterEach(async () => {
-    vi.restoreAllMocks();
-    syncBuiltinESMExports();
-    await rm(home, { recursive: true });
-  });
+  afterEach(() => rm(home, { recursive: true }));
 
   it("removes a tree without following its links", () => {
     fs.mkdirSync(at("kept/inside"), { recursive: true });
