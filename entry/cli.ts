@@ -2,7 +2,6 @@
 /** dist/cli/main.js, the `mockube` executable. The commands are in cli/. */
 import { writeSync } from "node:fs";
 import { unsupportedNodeMessage } from "../cluster/options/node-version.js";
-import { load } from "./load.js";
 
 const refusal = unsupportedNodeMessage(process.versions.node);
 if (refusal) {
@@ -10,4 +9,5 @@ if (refusal) {
   process.exit(1);
 }
 
-load(process.argv[2]).cli();
+// Imported after the check, because an old Node cannot parse the loader.
+void import("./load.js").then(({ load }) => load(process.argv[2]).cli());

@@ -1,10 +1,7 @@
 /** dist/cluster/index.js, which `import "mockube"` resolves to. It lists every value that cluster/index.ts exports. */
-import { unsupportedNodeMessage } from "../cluster/options/node-version.js";
+import "./require-node.js";
 import { load } from "./load.js";
 import { providedLibrary } from "./provided-library.js";
-
-const refusal = unsupportedNodeMessage(process.versions.node);
-if (refusal) throw new Error(refusal);
 
 export const {
   ApiError,
