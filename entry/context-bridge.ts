@@ -85,7 +85,7 @@ class ContextCrossing {
         ? this.mirrorObject(source)
         : this.copyData(source, Object.create(this.mirrorPrototype(prototype)));
     if (types.isPromise(source)) return this.followPromise(source);
-    if (types.isNativeError(source) && !(Symbol.toStringTag in source)) return this.copyError(source);
+    if (Error.isError(source) && !(Symbol.toStringTag in source)) return this.copyError(source);
     return this.mirrorsInstance(source) ? this.mirrorObject(source) : source;
   }
 

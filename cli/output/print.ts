@@ -4,26 +4,32 @@
  */
 import { randomUUID } from "node:crypto";
 import { stripVTControlCharacters } from "node:util";
-import pc from "picocolors";
 import { escapeControlCharacters, escapeJsonControls } from "../../api/kinds/text.js";
 
-/** picocolors alone would colour pipes too, on Windows and in CI. */
+/** Whether the user and the terminal allow colours at all. Windows' terminals and CI's logs show them. */
+function allowsColors({ argv, env, platform, stdout }: NodeJS.Process): boolean {
+  if (env.NO_COLOR || argv.includes("--no-color")) return false;
+  if (env.FORCE_COLOR || argv.includes("--color")) return true;
+  return platform === "win32" || Boolean(env.CI) || (stdout.isTTY && env.TERM !== "dumb");
+}
+
+/** A pipe gets colours only on request. */
 const hasColors = (stream: NodeJS.WriteStream): boolean =>
-  pc.isColorSupported && (stream.isTTY || !["", "0", "false"].includes(process.env.FORCE_COLOR ?? ""));
+  allowsColors(process) && (stream.isTTY || !["", "0", "false"].includes(process.env.FORCE_COLOR ?? ""));
 
 /**
  * Marks the start of mockube's own escape codes until a line has been sanitized. The marker is random, so untrusted
  * text cannot contain it.
  */
-const ESCAPE_PLACEHOLDER = hasColors(process.stdout) ? randomUUID() : undefined;
+const ESCAPE_MARKER = hasColors(process.stdout) ? randomUUID() : undefined;
 
-export const usesColors = ESCAPE_PLACEHOLDER !== undefined;
+export const usesColors = ESCAPE_MARKER !== undefined;
 
 /** Creates a function that wraps text in the ANSI SGR codes that turn a style on and off. */
 const style =
   (on: number, off: number) =>
   (text: string): string =>
-    ESCAPE_PLACEHOLDER ? `${ESCAPE_PLACEHOLDER}${on}m${text}${ESCAPE_PLACEHOLDER}${off}m` : text;
+    ESCAPE_MARKER ? `${ESCAPE_MARKER}${on}m${text}${ESCAPE_MARKER}${off}m` : text;
 
 export const bold = style(1, 22);
 export const dim = style(2, 22);
@@ -33,13 +39,11 @@ export const cyan = style(36, 39);
 
 /** Sanitizes a line for the terminal. */
 export const sanitizeLine = (line: string): string =>
-  ESCAPE_PLACEHOLDER
-    ? escapeControlCharacters(line).replaceAll(ESCAPE_PLACEHOLDER, "\x1b[")
-    : escapeControlCharacters(line);
+  ESCAPE_MARKER ? escapeControlCharacters(line).replaceAll(ESCAPE_MARKER, "\x1b[") : escapeControlCharacters(line);
 
 function write(stream: NodeJS.WriteStream, lines: readonly string[]): void {
   const text = lines.map((line) => `${sanitizeLine(line)}\n`).join("");
-  stream.write(ESCAPE_PLACEHOLDER && !hasColors(stream) ? stripVTControlCharacters(text) : text);
+  stream.write(ESCAPE_MARKER && !hasColors(stream) ? stripVTControlCharacters(text) : text);
 }
 
 /** Prints the result of a command on standard output. */

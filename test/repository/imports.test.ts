@@ -68,7 +68,6 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "@grpc/grpc-js": ["api/grpc"],
   commander: ["cli"],
   pino: ["cli", "server/audit/log-file.ts"],
-  picocolors: ["cli"],
   "yocto-spinner": ["cli"],
   "@lydell/node-pty": ["host/processes/pty.ts", "labs", "ui/server"],
   preact: ["ui"],

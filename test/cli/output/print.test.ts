@@ -6,7 +6,7 @@ it.each([
   { FORCE_COLOR: "0", hasColors: false },
   { FORCE_COLOR: "1", hasColors: true },
 ])("colours a pipe only on request: FORCE_COLOR=$FORCE_COLOR", async ({ FORCE_COLOR, hasColors }) => {
-  // picocolors treats CI like Windows.
+  // CI allows colours, as Windows does.
   const env = { CI: "true", NO_COLOR: undefined, FORCE_COLOR };
   const cluster = mockube(["up", "--memory", "--port", "0", "--dns-port", "0"], { env });
   await cluster.shows(/is ready/);
