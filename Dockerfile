@@ -22,7 +22,7 @@ HEALTHCHECK --interval=5s --timeout=30s --start-period=60s --retries=3 \
 ENTRYPOINT ["mockube"]
 CMD ["up", "--host", "0.0.0.0", "--page-host", "0.0.0.0", "--state", "/state"]
 
-# Needs the options in compose.real-images.yml.
+# Needs the options in docker/compose.real-images.yml.
 FROM simulated AS real-images
 USER root
 # As setuid programs, newuidmap and newgidmap would need the container to have SYS_ADMIN. No other program may become root.

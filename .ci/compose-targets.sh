@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs compose.real-images.yml or compose.course.yml as a user would. Needs `docker compose`, kubectl, curl and jq.
+# Runs a Compose file of docker/ as a user would. Needs `docker compose`, kubectl, curl and jq.
 # usage: bash .ci/compose-targets.sh real-images|course
 set -euxo pipefail
 cd "$(dirname "$0")/.."
@@ -7,7 +7,7 @@ exec </dev/null
 target=${1:?real-images or course}
 
 # a project of its own, so that `down --volumes` cannot delete your data
-compose() { docker compose -p "mockube-check-$target" -f "compose.$target.yml" "$@"; }
+compose() { docker compose -p "mockube-check-$target" -f "docker/compose.$target.yml" "$@"; }
 KUBECONFIG=$(mktemp)
 export KUBECONFIG
 trap 'compose logs; compose down --volumes; rm -f "$KUBECONFIG"' EXIT

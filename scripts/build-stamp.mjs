@@ -33,7 +33,7 @@ export const MADE_OF = [
     "testing",
     "ui",
   ],
-  ...["package.json", "package-lock.json", "tsconfig.json", "tsconfig.build.json"],
+  ...["package.json", "package-lock.json", "tsconfig.json"],
   // the text of `mockube help`
   "docs/storage-recipes.md",
 ];

@@ -24,7 +24,7 @@ const library = (extension) => `../cluster/index${extension}`;
  */
 export async function emitDeclarations(folder) {
   const tsc = path.join(root, "node_modules/typescript/bin/tsc");
-  const project = path.join(root, "tsconfig.build.json");
+  const project = path.join(root, "scripts/tsconfig.build.json");
   await promisify(execFile)(process.execPath, [tsc, "-p", project, "--outDir", folder], { cwd: root });
 }
 

@@ -75,7 +75,7 @@ function nameFailedProgram(step: SetupStep, cause: string, tools: ToolPaths): st
 
 const REMEDIES = {
   docker:
-    "mockube runs in a container. Use mockube's compose.real-images.yml, or run yours as root, with --cap-add SYS_ADMIN --security-opt seccomp=unconfined --security-opt apparmor=unconfined --security-opt systempaths=unconfined. Both weaken Docker's isolation, so run only images that you trust",
+    "mockube runs in a container. Use mockube's docker/compose.real-images.yml, or run yours as root, with --cap-add SYS_ADMIN --security-opt seccomp=unconfined --security-opt apparmor=unconfined --security-opt systempaths=unconfined. Both weaken Docker's isolation, so run only images that you trust",
   podman:
     "mockube runs in a Podman container. Run that as root, with --cap-add SYS_ADMIN --security-opt unmask=ALL, and without --network host",
   apparmor: `AppArmor restricts this, and ${APPARMOR_REMEDY}`,

@@ -13,7 +13,7 @@ import { freePort } from "../support/ports.js";
 import { read } from "./files.js";
 
 interface Service {
-  readonly build: { readonly target: string };
+  readonly build: { readonly context: string; readonly target: string };
   readonly cap_drop?: string[];
   readonly cap_add?: string[];
   readonly security_opt?: string[];
@@ -32,11 +32,14 @@ const words = (instruction: string): string[] =>
 beforeAll(() => void buildOnce());
 
 describe("the Compose files for real images and the course", () => {
-  const real: Service = parse(read("compose.real-images.yml")).services.mockube;
-  const course: Service = parse(read("compose.course.yml")).services.course;
+  const real: Service = parse(read("docker/compose.real-images.yml")).services.mockube;
+  const course: Service = parse(read("docker/compose.course.yml")).services.course;
   const stageOf = ({ build }: Service): string =>
     dockerfile.split(/^FROM /m).find((stage) => stage.includes(` AS ${build.target}\n`)) ?? "";
 
+  it("build the repository's Dockerfile", () => {
+    expect([real.build.context, course.build.context]).toEqual(["..", ".."]);
+  });
   it("publish ports of their own on loopback, under the numbers that links name", () => {
     const ports = [service, real, course].flatMap(({ ports }) => ports);
     expect(new Set(ports).size).toBe(ports.length);
@@ -95,7 +98,6 @@ describe("Docker", () => {
       "cli",
       "cluster",
       "tsconfig.json",
-      "tsconfig.build.json",
     ])
       expect(ignored).not.toContain(needed);
     expect(dockerfile).toMatch(/^USER node$/m);

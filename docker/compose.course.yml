@@ -2,7 +2,7 @@
 name: mockube-course
 services:
   course:
-    build: { context: ., target: course }
+    build: { context: .., target: course }
     init: true
     # the link opens a shell and has no TLS, so keep it on loopback
     ports: ["127.0.0.1:6482:6482"]

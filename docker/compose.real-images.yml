@@ -2,7 +2,7 @@
 name: mockube-real-images
 services:
   mockube:
-    build: { context: ., target: real-images }
+    build: { context: .., target: real-images }
     init: true
     command:
       - up
