@@ -49,6 +49,10 @@ const linksOf = (page: string): string[] =>
     .filter((to) => !/^\w+:/.test(to))
     .map((to) => path.posix.join(path.posix.dirname(page), to).replace(/\/$/, ""));
 
+/** The pages for contributors, which only a clone has. */
+const CONTRIBUTOR_PAGE =
+  /^(ARCHITECTURE\.md$|CONTRIBUTING\.md$|docs\/contributing\/|(?!docs\/|examples\/|languages\/|labs\/lessons\/).+\/.+\.md$)/;
+
 describe("the package", () => {
   it("contains the same files as npm pack", () => {
     expect(["package.json", ...ours].sort()).toEqual([...packed].sort());
@@ -56,12 +60,15 @@ describe("the package", () => {
   it("leaves out the code cache, which suits only the Node that built it", () => {
     expect(packed.filter((file) => file.startsWith("dist/"))).toEqual(["dist/bundle/mockube.cjs"]);
   });
-  it("has every page and example that one of its pages links to", () => {
+  it("leaves out the pages for contributors", () => {
+    expect(packed.filter((file) => CONTRIBUTOR_PAGE.test(file))).toEqual([]);
+  });
+  it("has every other page and example that one of its pages links to", () => {
     const pages = packed.filter((file) => file.endsWith(".md"));
     expect(pages).toEqual(expect.arrayContaining(["README.md", "docs/clusters.md"]));
     const missing = pages.flatMap((page) =>
       linksOf(page).flatMap((to) =>
-        packed.some((file) => file === to || file.startsWith(`${to}/`)) ? [] : `${page} -> ${to}`,
+        CONTRIBUTOR_PAGE.test(to) || packed.some((file) => file === to || file.startsWith(`${to}/`)) ? [] : `${page} -> ${to}`,
       ),
     );
     expect(missing).toEqual([]);
