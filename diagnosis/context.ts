@@ -45,7 +45,7 @@ export interface ConfigDigest {
 
 export type ContainerFacts = Pick<
   ContainerAccess,
-  "configAtStart" | "evidence" | "findListeners" | "realRunOf" | "refusals" | "skippedCommands" | "standInOf"
+  "configAtStart" | "evidence" | "findListeners" | "realRunOf" | "refusals" | "skippedCommands" | "externalProgramOf"
 >;
 
 /** What is on the storage of a volume. The volume's object need not exist any more. */

@@ -10,7 +10,7 @@ export const mockubeHome = (): string => path.join(homeFolder(), ".mockube");
 export const namedClustersFolder = (): string => path.join(mockubeHome(), "clusters");
 export const namedClusterFolder = (name: string): string => path.join(namedClustersFolder(), name);
 
-/** An empty file in the state folder of a cluster that the stand-in for kind has created. */
+/** An empty file in the state folder of a cluster that mockube's `kind` command has created. */
 export const KIND_MARKER_FILE = "created-by-kind";
 export const hasKindMarker = (state: string): boolean => existsSync(path.join(state, KIND_MARKER_FILE));
 /** The folder in the state folder for the audit log that a kind configuration asks for. */

@@ -95,8 +95,8 @@ export function collectDeclarations(entry) {
   const errors = [];
 
   const find = ({ file, name }, trail) => {
-    const standin = SUBSTITUTES[`${name} of ${file}`];
-    if (standin) return { standin };
+    const substitute = SUBSTITUTES[`${name} of ${file}`];
+    if (substitute) return { substitute };
     if (!path.isAbsolute(file)) throw new Error(`callers may not have this type: ${trail} > ${name} of ${file}`);
     const { own, taken, handed, all } = read(file);
     if (own.has(name)) return { file, name };
@@ -113,7 +113,7 @@ export function collectDeclarations(entry) {
   const include = (reference, trail) => {
     const location = find(reference, trail);
     if (!location) throw new Error(`cannot find a declaration: ${trail} > ${reference.name} of ${reference.file}`);
-    if (location.standin) return location.standin;
+    if (location.substitute) return location.substitute;
     const key = `${location.file} ${location.name}`;
     if (names.has(key)) return names.get(key);
     let name = location.name;

@@ -1,5 +1,5 @@
 /**
- * Records which named clusters the stand-in for kind has created. It lists and deletes no others. The marker holds the
+ * Records which named clusters mockube's `kind` command has created. It lists and deletes no others. The marker holds the
  * cluster's KindSettings, so that `mockube up` resumes with them.
  */
 import { existsSync, readFileSync } from "node:fs";
@@ -14,7 +14,7 @@ import { replaceFileSync } from "../../host/files/replace-file.js";
 import { hasKindMarker, KIND_AUDIT_FOLDER, KIND_MARKER_FILE } from "../../host/named-clusters.js";
 import { UserError } from "../../host/user-error.js";
 
-/** What the stand-in sends to the cluster's process. */
+/** What that command sends to the cluster's process. */
 export interface KindUpConfig extends FlagValues {
   readonly kindSettings?: KindSettings;
 }

@@ -54,8 +54,8 @@ async function verifyStateFolder(command: Command): Promise<void> {
   if (refusal) refusals.set(command, refusal);
 }
 
-/** The real kind has the same context names as its stand-in, so the kubeconfig must also name the state folder. */
-function selectsKindStandIn(kubeconfig: string): boolean {
+/** The real kind has the same context names as mockube's `kind` command, so the kubeconfig must also name the state folder. */
+function selectsOwnKindCluster(kubeconfig: string): boolean {
   const [, name] = /^current-context: *"?(?:[^\s"]+@)?kind-([a-z\d.-]+)"?\s*$/m.exec(kubeconfig) ?? [];
   if (name === undefined) return false;
   const state = namedClusterFolder(name);
@@ -68,7 +68,7 @@ function defaultKubeconfigIfMockube(): string[] {
   const file = homeKubeconfig();
   try {
     const text = decodeText(readFileSync(file));
-    if (selectsKindStandIn(text)) return [file];
+    if (selectsOwnKindCluster(text)) return [file];
     // Matches `current-context: [USER@]mockube[-SUFFIX]`. The suffix is a cluster's name, a number, or both.
     const [match, suffix = ""] = /^current-context: *"?(?:[^\s"]+@)?mockube(?:-([a-z\d.-]+))?"?\s*$/m.exec(text) ?? [];
     // Also try the suffix without a trailing number, which mockube appends if the context name is already taken.

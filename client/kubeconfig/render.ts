@@ -32,7 +32,7 @@ export interface OwnerExtension extends KubeconfigOwner {
 export const MOCKUBE_ENTRY_NAME = "mockube";
 /**
  * Returns the first choice of name for a cluster's kubeconfig entries: `mockube`, `mockube-NAME` for a named cluster,
- * or `kind-NAME` for one that the stand-in for kind has created.
+ * or `kind-NAME` for one that mockube's `kind` command has created.
  */
 export function preferredContextName(state?: string): string {
   const name = clusterNameOf(state);

@@ -122,7 +122,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
   const certManager = config.certManagerModule?.createController({
     served: servedResources(server.services.kinds),
     caCert: ca.cert,
-    runsLocalProcess: (uid) => pods?.hasStandIn(uid) ?? false,
+    runsLocalProcess: (uid) => pods?.hasExternalProgram(uid) ?? false,
   });
   if (certManager) yield toStartStep(certManager);
   const builtIn = createControllers({

@@ -42,7 +42,7 @@ interface BootstrapOptions {
   newUuid(): string;
   /** The number of identical nodes, or the node pools. */
   readonly nodes: number | readonly NodePool[];
-  /** The cluster's name, if the stand-in for kind has created it. */
+  /** The cluster's name, if mockube's `kind` command has created it. */
   readonly kindName?: string;
   /** Whether to register the resource metrics API. */
   readonly hasMetricsApi: boolean;

@@ -136,7 +136,7 @@ export function runRoutes(
     const oldPods = informers.informer<Pod>(PODS).list(namespace).filter(isSelected);
     // An old pod can still start a container before its deletion is stored. The process must wait for a new pod.
     const oldUids = new Set(oldPods.map(({ metadata }) => metadata.uid));
-    const stopReplacing = simulatedPods.registerStandIn((pod, spec) => {
+    const stopReplacing = simulatedPods.registerExternalProgram((pod, spec) => {
       if (spec.name !== container || !isSelected(pod) || oldUids.has(pod.metadata.uid)) return undefined;
       return (config) => (process) => shared.serve({ pod, container: spec, config, process });
     });

@@ -22,7 +22,7 @@ import { ReadyPlaceholders } from "./ready-placeholders.js";
 const MAX_RECORDED = 1000;
 const MAX_LISTED = 5;
 
-/** The stand-in for kind takes options from a config file. */
+/** mockube's `kind` command takes options from a config file. */
 type Reader = Caller | "kind";
 
 interface AssumedSuccess {

@@ -7,6 +7,6 @@ export const lazyContainerEvidence = (access: () => ContainerFacts | undefined):
   configAtStart: (uid, container) => access()?.configAtStart(uid, container),
   evidence: (uid, container) => access()?.evidence(uid, container),
   realRunOf: (uid, container) => access()?.realRunOf(uid, container),
-  standInOf: (uid, container) => access()?.standInOf(uid, container),
+  externalProgramOf: (uid, container) => access()?.externalProgramOf(uid, container),
   skippedCommands: (uid, container) => access()?.skippedCommands(uid, container) ?? [],
 });

@@ -187,7 +187,7 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
     explain: (target, options) => plane.time.startupGate.wait().then(() => explain(checkContext, target, options)),
     checkContext,
     streamingRuntime: pods?.streamingRuntime,
-    runsLocalProcess: (uid) => pods?.hasStandIn(uid) ?? false,
+    runsLocalProcess: (uid) => pods?.hasExternalProgram(uid) ?? false,
     heldPods: pods?.heldPods,
     hasMappedProcesses: () => pods?.hasProcesses() ?? false,
     hasUncountedWork: () => pods?.workRegistry.hasEndlessWork === true || plane.config.options.programs !== undefined,

@@ -11,7 +11,7 @@ export interface NodePortMapping {
   readonly protocol: "TCP" | "UDP";
 }
 
-/** What a cluster of the stand-in for kind has beyond the options of `mockube up`. */
+/** What a cluster of mockube's `kind` command has beyond the options of `mockube up`. */
 export interface KindSettings {
   readonly controlPlaneNodes: readonly string[];
   readonly portMappings: readonly NodePortMapping[];

@@ -1,4 +1,4 @@
-/** Private settings of `startCluster`, for the stand-in for kind, envtest, worker threads, labs and tests. */
+/** Private settings of `startCluster`, for mockube's `kind` command, envtest, worker threads, labs and tests. */
 
 import type { Pod } from "../../client/api.js";
 import type { Controller } from "../../client/controller/types.js";
@@ -25,7 +25,7 @@ interface LauncherSettings {
   readonly servesIngressOnNodes?: boolean;
   /** Whether Ingresses are served on the ports of the environment `local`, unless `publishIngress` names others. */
   readonly opensLocalIngress?: boolean;
-  /** The nodes that get the control plane's pods, outside the stand-in for kind. */
+  /** The nodes that get the control plane's pods, outside mockube's `kind` command. */
   readonly controlPlaneNodes?: readonly string[];
   /** Whether the metrics API is built in even with `kind-full`. */
   readonly keepsMetrics?: boolean;

@@ -121,7 +121,7 @@ interface SimulatedPodsOptions
   isRunByOtherProcess?(ownerKind: "pod" | "node", name: string): boolean;
 }
 
-type FindStandIn = NonNullable<ProgramOptions["standInFor"]>;
+type FindExternalProgram = NonNullable<ProgramOptions["externalProgramFor"]>;
 type IsElsewhere = NonNullable<SimulatedPodsOptions["isRunByOtherProcess"]>;
 
 export interface SimulatedPods {
@@ -144,7 +144,7 @@ export interface SimulatedPods {
    * Registers a callback that can replace the programs of containers that start from now on. Returns a function that
    * unregisters it.
    */
-  registerStandIn(find: FindStandIn): () => void;
+  registerExternalProgram(find: FindExternalProgram): () => void;
   readonly mappedImages: MappedImages;
   readonly heldPods: HeldPods;
   readonly launchers: Launchers;
@@ -164,7 +164,7 @@ export interface SimulatedPods {
   readonly diskBudget: DiskBudget | undefined;
   readonly reportedCopyNotices: Set<string>;
   /** Whether a mapped or real image, or a callback that is still registered, serves the pod with this UID. */
-  hasStandIn(uid: string): boolean;
+  hasExternalProgram(uid: string): boolean;
   /** Clears the cached state of volume, pod and node folders after the folders are replaced. */
   forgetDisks(): void;
   /**
@@ -252,17 +252,17 @@ const connectAsProxy = (containers: Pick<Containers, "dial">, gate: Pick<Startup
   connectAsApiServer(containers, () => gate.waitForServers());
 
 /** The registered callbacks that can replace the programs of containers. */
-class ProgramStandInRegistry {
+class ExternalProgramRegistry {
   /** Each callback, with the UIDs of the pods in which it has replaced a program. */
-  private readonly finders = new Map<FindStandIn, Set<string | undefined>>();
+  private readonly finders = new Map<FindExternalProgram, Set<string | undefined>>();
 
   /** Returns the first replacement. */
-  readonly find: FindStandIn = (pod, container) => {
+  readonly find: FindExternalProgram = (pod, container) => {
     for (const [finder, uids] of this.finders) {
-      const standIn = finder(pod, container);
-      if (!standIn) continue;
+      const externalProgram = finder(pod, container);
+      if (!externalProgram) continue;
       uids.add(pod.metadata.uid);
-      return standIn;
+      return externalProgram;
     }
     return undefined;
   };
@@ -272,7 +272,7 @@ class ProgramStandInRegistry {
   }
 
   /** Returns a function that unregisters the callback. */
-  register(finder: FindStandIn): () => void {
+  register(finder: FindExternalProgram): () => void {
     this.finders.set(finder, new Set());
     return () => void this.finders.delete(finder);
   }
@@ -369,11 +369,11 @@ export function createSimulatedPods({
     issueToken,
   };
   const terminations = new TerminationCounts();
-  const standIns = new ProgramStandInRegistry();
+  const externalPrograms = new ExternalProgramRegistry();
   const launchers = new Launchers(() => options.isFolderLost?.() || markLocalPrograms(folder));
   const podFolder = (uid: string): string => kubeletEnvironment.folders.path("pod", uid);
   const mappedImages = new MappedImages(informers, launchers, podFolder);
-  const heldPods = new HeldPods(mappedImages, informers, (uid) => standIns.has(uid));
+  const heldPods = new HeldPods(mappedImages, informers, (uid) => externalPrograms.has(uid));
   const probePauses = new ProbePauses();
   const realRuntime = options.createRealRuntime?.({
     clock,
@@ -389,7 +389,8 @@ export function createSimulatedPods({
     const { image = "" } = container;
     options.realImageUsage?.record(pod, image);
     if (!realRuntime?.matches(pod, image) || mappedImages.isMapped(image)) return undefined;
-    const isReplaced = containers.hasUserProgram(resolveImage(image).reference) || standIns.find(pod, container);
+    const isReplaced =
+      containers.hasUserProgram(resolveImage(image).reference) || externalPrograms.find(pod, container);
     return isReplaced ? undefined : realRuntime;
   };
   let lostData: readonly UnsavedData[] = [];
@@ -403,7 +404,8 @@ export function createSimulatedPods({
       containers,
       logs,
       environment: kubeletEnvironment,
-      standInFor: (pod, container) => standIns.find(pod, container) ?? mappedImages.standInFor(pod, container),
+      externalProgramFor: (pod, container) =>
+        externalPrograms.find(pod, container) ?? mappedImages.externalProgramFor(pod, container),
       isMappedImage: mappedImages.isMapped,
       realRuntime,
       probePauses,
@@ -464,8 +466,9 @@ export function createSimulatedPods({
     kubeletServer: nodeServers.forNode,
     bindUdp: (onMessage, address = API_ADDRESS) => containers.bindUdp(address, onMessage),
     listenOnNodes: nodeServers.listen,
-    registerStandIn: (find) => standIns.register(find),
-    hasStandIn: (uid) => standIns.has(uid) || mappedImages.serves(uid) || realRuntime?.serves(uid) === true,
+    registerExternalProgram: (find) => externalPrograms.register(find),
+    hasExternalProgram: (uid) =>
+      externalPrograms.has(uid) || mappedImages.serves(uid) || realRuntime?.serves(uid) === true,
     mappedImages,
     heldPods,
     launchers,

@@ -33,7 +33,7 @@ interface ContainerPrivileges {
 
 /** What runs in place of the real program, and what the simulation cannot know. */
 interface SimulationTerms {
-  readonly standIn?: StandIn | undefined;
+  readonly externalProgram?: ExternalProgram | undefined;
   /**
    * If set, an idle process runs instead of the container's command. "silent" means that the idle process has already
    * written its log in an earlier run.
@@ -118,7 +118,7 @@ export interface ContainerConfig extends ContainerPrivileges, SimulationTerms, C
   /** Connects a container that is not in a pod to another network. */
   wrapNetwork?(own: NetworkStack): NetworkStack;
   readonly mounts: readonly Mount[];
-  /** Only for a stand-in: where each mount of a folder is on the host, after its links and its subPath. */
+  /** Only for an external program: where each mount of a folder is on the host, after its links and its subPath. */
   readonly hostPaths?: readonly (string | undefined)[];
   /** A folder that replaces the image's files and the writable layer. The image's programs must then be mounted. */
   readonly rootFolder?: FolderSource;
@@ -197,9 +197,9 @@ export const LOWEST_PORT_SYSCTL = "net.ipv4.ip_unprivileged_port_start";
 /** Source: pkg/kubelet/container/runtime.go MaxContainerTerminationMessageLength. */
 export const MAX_TERMINATION_MESSAGE_BYTES = 4096;
 
-/** Creates a program that runs instead of the image's. */
-export interface StandIn {
-  (config: ContainerConfig, image: StandInImage): SimulationType<"program">;
+/** Creates a program from outside the simulation, such as a local program, which runs instead of the image's. */
+export interface ExternalProgram {
+  (config: ContainerConfig, image: ReplacedImage): SimulationType<"program">;
   /** Set if the program stands for the process of a mapped image. It must call `ContainerConfig.onLaunched`. */
   readonly isMappedImage?: boolean;
   readonly mapping?: MappingSummary;
@@ -219,8 +219,8 @@ export interface StandIn {
   mayListen?(): boolean;
 }
 
-/** What a stand-in knows of the image that it replaces. */
-export interface StandInImage {
+/** What an external program knows of the image that it replaces. */
+export interface ReplacedImage {
   /** Whether it is a built-in image, whose programs are known. */
   readonly isKnown: boolean;
   readonly stopSignal: Signal;

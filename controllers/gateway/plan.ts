@@ -94,7 +94,7 @@ function mergeConditions(
 export const servesClass = (lookup: GatewayLookup, name = ""): boolean =>
   lookup.extraClasses.includes(name) || lookup.gatewayClass(name)?.spec?.controllerName === GATEWAY_CONTROLLER;
 
-const STAND_IN_MESSAGE =
+const EXTRA_CLASS_MESSAGE =
   "mockube stands in for this class's controller, and ignores parameters and requested addresses";
 
 const checkParameters = (ref: TargetRef | undefined): GatewayProblem | undefined =>
@@ -104,7 +104,7 @@ export function planClassStatus(lookup: GatewayLookup, object: GatewayClass, now
   const { name = "" } = object.metadata;
   if (!servesClass(lookup, name)) return undefined;
   const Accepted = lookup.extraClasses.includes(name)
-    ? trueUnless(undefined, "Accepted", STAND_IN_MESSAGE)
+    ? trueUnless(undefined, "Accepted", EXTRA_CLASS_MESSAGE)
     : trueUnless(checkParameters(object.spec?.parametersRef), "Accepted");
   return {
     conditions: mergeConditions(object, object.status?.conditions, { Accepted }, now),
@@ -123,10 +123,10 @@ function checkInfrastructure(lookup: GatewayLookup, { spec = {} }: Gateway): Gat
 function assignAddress(
   lookup: GatewayLookup,
   gateway: Gateway,
-  isStandIn: boolean,
+  isExtraClass: boolean,
 ): { readonly address?: string; readonly problem?: GatewayProblem } {
   const isUsable = (ip: string): boolean => ADDRESS_POOL.includes(ip) && !lookup.isAddressTaken(ip, gateway);
-  const requested = isStandIn ? [] : (gateway.spec?.addresses ?? []).flatMap(({ value }) => value || []);
+  const requested = isExtraClass ? [] : (gateway.spec?.addresses ?? []).flatMap(({ value }) => value || []);
   if (requested.length === 0) {
     const address = [gateway.status?.addresses?.[0]?.value ?? "", ...ADDRESS_POOL].find(isUsable);
     const message = `all ${ADDRESS_POOL.length} addresses are in use`;
@@ -176,13 +176,13 @@ function withdrawStatus(gateway: Gateway, now: string): Gateway["status"] {
 export function planGatewayStatus(lookup: GatewayLookup, gateway: Gateway, now: string): Gateway["status"] {
   const { spec: { gatewayClassName = "", listeners = [] } = {}, status } = gateway;
   if (!servesClass(lookup, gatewayClassName)) return withdrawStatus(gateway, now);
-  const isStandIn = lookup.extraClasses.includes(gatewayClassName);
+  const isExtraClass = lookup.extraClasses.includes(gatewayClassName);
   const plans = listeners.map((listener) => planListener(lookup, gateway, listener));
   const invalid = describeInvalidListeners(plans);
 
-  let rejection = isStandIn ? undefined : checkInfrastructure(lookup, gateway);
+  let rejection = isExtraClass ? undefined : checkInfrastructure(lookup, gateway);
   if (plans.every((listener) => listener.rejection)) rejection ??= invalid;
-  const assignment = rejection ? undefined : assignAddress(lookup, gateway, isStandIn);
+  const assignment = rejection ? undefined : assignAddress(lookup, gateway, isExtraClass);
   let failure = asInvalid(rejection) ?? assignment?.problem;
   if (plans.every((listener) => listener.failure)) failure ??= asInvalid(invalid);
 
@@ -196,7 +196,7 @@ export function planGatewayStatus(lookup: GatewayLookup, gateway: Gateway, now: 
       conditions: mergeConditions(gateway, existing?.conditions, listenerConditions(listener, failure), now),
     };
   };
-  const { reason, message } = invalid ?? { reason: "Accepted", message: isStandIn ? STAND_IN_MESSAGE : "" };
+  const { reason, message } = invalid ?? { reason: "Accepted", message: isExtraClass ? EXTRA_CLASS_MESSAGE : "" };
   const own = {
     Accepted: trueUnless(rejection, reason, message),
     Programmed: trueUnless(failure, "Programmed", PROGRAMMED_MESSAGE),

@@ -91,7 +91,7 @@ function adviseOnRunningContainer(context: CheckContext, target: InspectedContai
   const { pod, container, status, field } = target;
   const killed = adviseOnKill(context, target, status.containerID);
   if (killed) return killed;
-  const hold = context.standInOf(pod.metadata.uid ?? "", container.name)?.hold;
+  const hold = context.externalProgramOf(pod.metadata.uid ?? "", container.name)?.hold;
   if (hold)
     return {
       isFailure: true,

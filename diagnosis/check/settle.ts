@@ -52,7 +52,7 @@ function isHeld(context: CheckContext, subject: CheckSubject): boolean {
   const pods = podsOf(context.informers, subject);
   const staysHeld = (pod: Pod): boolean =>
     !pod.metadata.deletionTimestamp &&
-    containersOf(pod).some(({ container }) => context.standInOf(pod.metadata.uid ?? "", container.name)?.hold);
+    containersOf(pod).some(({ container }) => context.externalProgramOf(pod.metadata.uid ?? "", container.name)?.hold);
   return pods.length > 0 && pods.every(staysHeld);
 }
 

@@ -58,7 +58,7 @@ function comparesPasswords(context: CheckContext, { metadata: { uid = "" }, spec
     ({ name, image = "" }) =>
       findDatabaseImage(image)?.isSql &&
       !context.isMapped(image) &&
-      !context.standInOf(uid, name) &&
+      !context.externalProgramOf(uid, name) &&
       !context.skippedCommands(uid, name).some(affectsCommand),
   );
 }

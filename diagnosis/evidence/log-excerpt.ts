@@ -103,7 +103,7 @@ export function readLog(
 export function quoteLog(context: CheckContext, pod: Pod, failed: FailedContainer): string[] {
   const text = readLog(context, pod, failed);
   const { uid = "" } = pod.metadata;
-  if (context.realRunOf(uid, failed.container) || context.standInOf(uid, failed.container)) {
+  if (context.realRunOf(uid, failed.container) || context.externalProgramOf(uid, failed.container)) {
     const lines = failed.isOfServer
       ? selectEnd(foldLines(text), REAL_RUNNING_LINES, SERVER_ERROR_LINE)
       : selectEnd(foldLines(text), REAL_QUOTED_LINES);

@@ -2,11 +2,11 @@
 import type { Container, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
 import { toReference } from "../../api/machinery/image-reference.js";
 import type { Pod } from "../../client/api.js";
-import type { StandIn } from "../../containers/contract/index.js";
+import type { ExternalProgram } from "../../containers/contract/index.js";
 import { envOfUnknownRelease, findBaseImage } from "../../containers/databases/derived-images.js";
 import type { CheckContext } from "../context.js";
 
-function asOfficialContainer(container: Container, { mapping, imageEnv = {} }: StandIn): Container {
+function asOfficialContainer(container: Container, { mapping, imageEnv = {} }: ExternalProgram): Container {
   const base = mapping?.isServer && findBaseImage(toReference(container.image ?? ""), mapping.server);
   // Without the release, the image's data directory and VOLUME are unknown.
   if (!base || Object.keys(envOfUnknownRelease(base)).length > 0) return container;
@@ -24,13 +24,13 @@ function asOfficialContainer(container: Container, { mapping, imageEnv = {} }: S
 /** Gives the spec's containers the images on which they are built, as far as `pods` run them as this machine's servers. */
 export function withOfficialImages(context: CheckContext, spec: PodSpec, pods: readonly Pod[]): PodSpec {
   const containers = spec.containers.map((container) => {
-    const standIn = pods
+    const externalProgram = pods
       .filter((pod) =>
         pod.spec.containers.some(({ name, image }) => name === container.name && image === container.image),
       )
-      .map(({ metadata }) => context.standInOf(metadata.uid ?? "", container.name))
+      .map(({ metadata }) => context.externalProgramOf(metadata.uid ?? "", container.name))
       .find(Boolean);
-    return standIn ? asOfficialContainer(container, standIn) : container;
+    return externalProgram ? asOfficialContainer(container, externalProgram) : container;
   });
   return { ...spec, containers };
 }

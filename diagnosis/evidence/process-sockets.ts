@@ -41,7 +41,7 @@ export function describeProcessSockets(context: CheckContext, pod: Pod): Phrase[
 function isObserved(context: CheckContext, target: InspectedContainer): boolean {
   if (target.status.state?.terminated || isRealContainer(context, target)) return true;
   const uid = target.pod.metadata.uid ?? "";
-  const isLocal = context.standInOf(uid, target.container.name)?.isMappedImage === true;
+  const isLocal = context.externalProgramOf(uid, target.container.name)?.isMappedImage === true;
   return isLocal && target.status.state?.running !== undefined && Boolean(context.localPorts.find(uid)?.length);
 }
 

@@ -48,13 +48,13 @@ function describeProgram(
       isRealImage: true,
     };
   }
-  const standIn = context.standInOf(uid, name);
-  if (!standIn?.mapping) return undefined;
-  const { image, command, network, isServer } = standIn.mapping;
+  const externalProgram = context.externalProgramOf(uid, name);
+  if (!externalProgram?.mapping) return undefined;
+  const { image, command, network, isServer } = externalProgram.mapping;
   const [program = "mockube run"] = command;
-  const { commandLine, otherRelease } = standIn;
+  const { commandLine, otherRelease } = externalProgram;
   const facts = describeCommandLine(context, pod, commandLine);
-  if (standIn.hasPrivateView)
+  if (externalProgram.hasPrivateView)
     facts.push(say`that is a manifest's command, which cannot change your files unless cwdAccess is write`);
   if (!isServer) facts.push(say`the image's entry point did not run`);
   if (otherRelease) facts.push(say`its image is ${containerImage}, but this machine has ${otherRelease}`);
@@ -75,7 +75,7 @@ const checkSysctls = (realRun: RealRun | undefined): OwnFinding[] =>
 
 function checkSetup(context: CheckContext, { metadata }: Pod, container: string): OwnFinding[] {
   const { uid = "", name } = metadata;
-  const mark = context.standInOf(uid, container)?.unfinishedSetupMark;
+  const mark = context.externalProgramOf(uid, container)?.unfinishedSetupMark;
   if (mark === undefined) return [];
   return [
     {

@@ -37,7 +37,8 @@ function listSimulatedImages(context: CheckContext, own: Pod) {
   for (const { pod, container, status } of [own, ...neighbours].flatMap(containersOf)) {
     const { uid = "" } = pod.metadata;
     const { name, image = "" } = container;
-    if (!status.containerID || isAddon(pod) || context.isMapped(image) || context.standInOf(uid, name)) continue;
+    if (!status.containerID || isAddon(pod) || context.isMapped(image) || context.externalProgramOf(uid, name))
+      continue;
     // mockube's own Ingress proxy does the work of that controller.
     if (isControllerImage(image)) continue;
     (context.skippedCommands(uid, name).some(affectsCommand) ? placeholders : others).push(image);

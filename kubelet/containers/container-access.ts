@@ -3,9 +3,9 @@
 import type {
   ApiAttempt,
   ContainerLoss,
+  ExternalProgram,
   NetworkAddress,
   RunningContainer,
-  StandIn,
 } from "../../containers/contract/index.js";
 import type { ContainerEvidence } from "../pod/evidence.js";
 import type { FirstStart } from "../pod/first-start.js";
@@ -139,7 +139,8 @@ export function createContainerAccess(getRunner: () => Runner | undefined) {
       return losses;
     },
     /** What has replaced the program of a container in its latest run, if anything. */
-    standInOf: (uid: string, name: string): StandIn | undefined => findContainer(uid, name)?.standIn,
+    externalProgramOf: (uid: string, name: string): ExternalProgram | undefined =>
+      findContainer(uid, name)?.externalProgram,
     /** Undefined unless the latest run of a container had its real image. */
     realRunOf: (uid: string, name: string): RealRun | undefined => findContainer(uid, name)?.realRun,
     /** Lists the commands in a container that were skipped because they are not simulated. */

@@ -49,9 +49,9 @@ const holdTimers = (containers: readonly ContainerRecord[]): HeldTimers[] =>
   );
 
 /** Whether stopping the container can have an effect outside its pod, such as a request or a file in a volume. */
-export const reactsToStop = ({ program, spec, standIn }: ContainerRecord): boolean =>
+export const reactsToStop = ({ program, spec, externalProgram }: ContainerRecord): boolean =>
   program?.runsCommand === true &&
-  !standIn?.hold &&
+  !externalProgram?.hold &&
   (program.isRunning || program.idle?.stopCode === undefined || spec.lifecycle?.preStop !== undefined);
 
 /** A first start that the stop could not await is cut and reported. Its entry point would ignore the signal. */

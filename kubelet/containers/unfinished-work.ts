@@ -8,7 +8,7 @@ import { isBatchPod } from "../pod/spec.js";
 export const isUnfinishedWork = (pod: Pod, container: ContainerRecord, clock: Clock): boolean =>
   isRunning(container) &&
   container.program?.runsCommand === true &&
-  !container.standIn?.hold &&
+  !container.externalProgram?.hold &&
   !(container.program.idle && clock.now() < idleUntil(container)) &&
   !pod.metadata.deletionTimestamp &&
   (container.role === "init" || (container.role === "main" && isBatchPod(pod)));

@@ -6,7 +6,7 @@
 import { isSidecar } from "../../api/kinds/core/pod/visit.js";
 import type { Pod } from "../../client/api.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
-import type { ServerUnknowns, StandIn } from "../../containers/contract/index.js";
+import type { ExternalProgram, ServerUnknowns } from "../../containers/contract/index.js";
 import type { NeededImage } from "./events.js";
 import type { ContainerEndCause, ContainerEvidence } from "./evidence.js";
 import { containerID, type ResolvedImage, resolveImage } from "./identity.js";
@@ -93,7 +93,7 @@ export interface ContainerRecord {
   /** The program in the container; undefined if mockube has none for it. */
   program?: ContainerProgram;
   /** What replaced the program of the latest run. It outlasts the run. */
-  standIn?: StandIn | undefined;
+  externalProgram?: ExternalProgram | undefined;
   /** Set if its latest run had its real image. */
   realRun?: RealRun | undefined;
   /** The recent refusals, oldest first. They outlast a restart of the container. */

@@ -62,8 +62,9 @@ function captureSimulation(container: ContainerRecord, now: number): SimulationC
 }
 
 function captureContainer(container: ContainerRecord, now: number): ContainerCheckpoint {
-  const { spec, id, program, realRun, standIn, consecutiveCrashes, retryAt, pullBackoff, startFailure } = container;
-  const isSimulated = !realRun && !standIn && !pullBackoff?.isReal;
+  const { spec, id, program, realRun, externalProgram, consecutiveCrashes, retryAt, pullBackoff, startFailure } =
+    container;
+  const isSimulated = !realRun && !externalProgram && !pullBackoff?.isReal;
   const isWaiting = isSimulated && (retryAt !== undefined || pullBackoff !== undefined);
   const hasBackOff = isWaiting || (isSimulated && consecutiveCrashes !== undefined);
   const hasSimulation =

@@ -60,7 +60,7 @@ function ensureImage(
 /** Starts the postStart hook, if the container has one. A placeholder or a held container runs no hooks. */
 function runPostStart({ podRecord, runner, now }: RuntimeView, container: ContainerRecord, isRepeated: boolean): void {
   const handler = container.spec.lifecycle?.postStart;
-  if (!handler || !runner || !container.program?.runsCommand || container.standIn?.hold) return;
+  if (!handler || !runner || !container.program?.runsCommand || container.externalProgram?.hold) return;
   if (handler.sleep) {
     // The sleep has no effect that would need to be repeated.
     if (!isRepeated) container.postStart = { endsAt: now + secondsToMs(handler.sleep.seconds ?? 0), isRepeated };

@@ -34,7 +34,7 @@ const SHUTDOWN_MS: PacedDuration = { brisk: 300, real: 1500 };
 /** Runs the preStop hook, and returns when it ends. `NEVER` means that the hook sets the time when it returns. */
 function runPreStop({ podRecord, runner, now }: RuntimeView, container: ContainerRecord, stop: ContainerStop): number {
   const handler = stop.graceMs > 0 ? container.spec.lifecycle?.preStop : undefined;
-  if (!handler || container.standIn?.hold) return now;
+  if (!handler || container.externalProgram?.hold) return now;
   const leftMs = container.restore?.run?.hooks?.preStopLeftMs;
   if (leftMs !== undefined && (handler.sleep || container.program?.isContinued)) return now + leftMs;
   if (handler.sleep) return now + secondsToMs(handler.sleep.seconds ?? 0);

@@ -69,7 +69,7 @@ export function createStreamingRuntime({ containerAccess, logs, containers, pod:
       container = await containerAccess.container(uid, name);
     }
     if (!container) throw new ContainerNotFoundError(`container not found ("${name}")`);
-    const hold = containerAccess.standInOf(uid, name)?.hold;
+    const hold = containerAccess.externalProgramOf(uid, name)?.hold;
     if (hold) throw new HeldContainerError({ pod, container: name, hold });
     const realRun = containerAccess.realRunOf(uid, name);
     if (realRun) realRun.hasClients = true;

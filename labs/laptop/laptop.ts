@@ -174,7 +174,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
     const started = containers.start({
       ...containerConfig(),
       // The main process only lends its view of the files to the editor.
-      standIn: () => (process) => {
+      externalProgram: () => (process) => {
         shareFiles(process.files);
         return process.until(new Promise<number>(() => {}));
       },
@@ -217,7 +217,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
       const source = { kind: "files", files: () => scripts, isPlain: true } as const;
       const grader = containers.start({
         ...config,
-        standIn: () => (process) => process.until(new Promise<number>(() => {})),
+        externalProgram: () => (process) => process.until(new Promise<number>(() => {})),
         // A learner's link to the expected answer must not count as the answer.
         mounts: [...config.mounts, { path: LAB_SCRIPTS_PATH, source, refusesLinks: true }],
       });

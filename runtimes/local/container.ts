@@ -3,7 +3,7 @@
 import { posix } from "node:path";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import type { ContainerConfig, StandIn, StandInImage, VolumeFile } from "../../containers/contract/index.js";
+import type { ContainerConfig, ExternalProgram, ReplacedImage, VolumeFile } from "../../containers/contract/index.js";
 import { type BaseImage, envOfUnknownRelease } from "../../containers/databases/derived-images.js";
 import { ownProbePort } from "../../kubelet/placeholder/ports.js";
 import { tryCall } from "../../simulation/errors.js";
@@ -15,7 +15,10 @@ import { DATA_VARIABLES, type RunContainer, type RunFile, type RunImage, type Ru
 import type { ServerFolders } from "./server-volumes.js";
 
 /** What reports show of a process that has started. */
-export type StartedProgram = Pick<StandIn, "commandLine" | "otherRelease" | "hasPrivateView" | "unfinishedSetupMark">;
+export type StartedProgram = Pick<
+  ExternalProgram,
+  "commandLine" | "otherRelease" | "hasPrivateView" | "unfinishedSetupMark"
+>;
 
 /** A running container whose program is a local process. */
 export interface RunContainerState extends Partial<ServerFolders> {
@@ -25,7 +28,7 @@ export interface RunContainerState extends Partial<ServerFolders> {
   /** The simulated process that represents the local process. */
   readonly process: Process;
   /** Set if the container's image is mapped. */
-  readonly image?: StandInImage;
+  readonly image?: ReplacedImage;
   /** Set if the mapping runs this machine's server. */
   readonly base?: BaseImage | undefined;
   /** A later call adds to an earlier one. */
@@ -68,7 +71,7 @@ const hasProgram = ({ env, files }: Process, name: string): boolean =>
 export const listPrograms = ({ env, files }: Process): string[] =>
   (env.get("PATH") ?? DEFAULT_PATH).split(":").flatMap((folder) => tryCall(() => files.names(folder)) ?? []);
 
-function toRunImage(state: RunContainerState, image: StandInImage): RunImage {
+function toRunImage(state: RunContainerState, image: ReplacedImage): RunImage {
   const { pod, container, config, process, base } = state;
   const { files } = process;
   const { uid, gid } = files.user;
@@ -105,7 +108,7 @@ export function toRunContainer(state: RunContainerState): RunContainer {
     pod: pod.metadata.name ?? "",
     command,
     args,
-    env: { ...(base && envOfUnknownRelease(base)), ...config.standIn?.imageEnv, ...Object.fromEntries(env) },
+    env: { ...(base && envOfUnknownRelease(base)), ...config.externalProgram?.imageEnv, ...Object.fromEntries(env) },
     hostname,
     address,
     mounts: [

@@ -4,7 +4,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
-import { type ImageHold, LAUNCHER_PREFIX, type MappingSummary, type StandIn } from "../../containers/contract/index.js";
+import {
+  type ExternalProgram,
+  type ImageHold,
+  LAUNCHER_PREFIX,
+  type MappingSummary,
+} from "../../containers/contract/index.js";
 import { findBaseImage } from "../../containers/databases/derived-images.js";
 import { resolveImage } from "../../kubelet/pod/identity.js";
 import { needsItsPorts, type RunContainerState, referencedPorts, type StartedProgram } from "./container.js";
@@ -181,12 +186,12 @@ export class MappedImages {
     return containers.some(isMapped) && serviceTargetPorts(this.informers(), pod).includes(port);
   }
 
-  standInFor(pod: Pod, container: Container): StandIn | undefined {
+  externalProgramFor(pod: Pod, container: Container): ExternalProgram | undefined {
     const mapped = this.find(container.image);
     if (!mapped) return undefined;
     if ("cause" in mapped) return holdContainer(mapped);
-    const onStarted = (started: StartedProgram): void => void Object.assign(standIn, started);
-    const standIn: StandIn = (config, image) => (process) => {
+    const onStarted = (started: StartedProgram): void => void Object.assign(externalProgram, started);
+    const externalProgram: ExternalProgram = (config, image) => (process) => {
       const podFolder = this.podFolder(pod.metadata.uid ?? "");
       const base = mapped.isServer && findBaseImage(config.image, mapped.server);
       const folders = base && planServerFolders(base.database, config, podFolder);
@@ -197,7 +202,12 @@ export class MappedImages {
     const isWatched = mapped.network === "pod" || referencedPorts(container).length > 0;
     const mayListen = (): boolean =>
       !isWatched || this.processesOf(pod.metadata.uid).some(({ listeningPorts }) => listeningPorts.length > 0);
-    return Object.assign(standIn, { isMappedImage: true, mapping: summarize(mapped), imageEnv: mapped.env, mayListen });
+    return Object.assign(externalProgram, {
+      isMappedImage: true,
+      mapping: summarize(mapped),
+      imageEnv: mapped.env,
+      mayListen,
+    });
   }
 
   private async serve(mapped: MappedImage, state: RunContainerState): Promise<number> {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fetches Docker without installing it, and builds stand-ins for the images that docker-compose.yml and examples/compose
+# Fetches Docker without installing it, and builds substitutes for the images that docker-compose.yml and examples/compose
 # would pull. Only this step uses the network. Needs root, mmdebstrap, Node, kubectl, and `docker compose` or micromamba.
 # usage: bash scripts/docker/build.sh NEW-FOLDER
 set -euo pipefail

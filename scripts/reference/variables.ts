@@ -9,9 +9,9 @@ const READ = {
   MOCKUBE_KEEP_ON_FAILURE:
     "With `1`, [the clusters of failed tests are saved](../testing.md#open-a-failed-tests-cluster).",
   MOCKUBE_KIND_CONFIG:
-    "A mockube config file for the clusters that the [stand-in for kind](../moving-from-kind.md) creates.",
+    "A mockube config file for the clusters that [mockube's `kind` command](../moving-from-kind.md) creates.",
   MOCKUBE_KIND_IGNORE_UNSUPPORTED:
-    "With `1`, the stand-in for kind warns about unsupported settings, instead of refusing them.",
+    "With `1`, mockube's `kind` command warns about unsupported settings, instead of refusing them.",
   MOCKUBE_LANGUAGE: "The default of `--language`, in place of the locale. A lab sets it in its terminal.",
   MOCKUBE_OWN_CLUSTER: "`allow` turns off [the guards](guards.md) that keep tests and labs away from your own cluster.",
   MOCKUBE_REPLAY:

@@ -88,7 +88,7 @@ export class Kernel implements ContainerMachine, TaskKernel {
     return this.memory.isOomKilled;
   }
 
-  /** Whether a user's module or a stand-in runs here, whose work is measured in real time. */
+  /** Whether a user's module or an external program runs here, whose work is measured in real time. */
   get isMetered(): boolean {
     return this.options.onBusyChange !== undefined;
   }

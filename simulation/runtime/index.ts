@@ -157,7 +157,7 @@ export function createContainers({
         ...(omittedDnsService ? { omittedDnsService } : {}),
       };
       return workRegistry.register(config, (work) => {
-        const meter = config.standIn || findUserImage?.(config.image) ? new RealTimeMeter(work) : undefined;
+        const meter = config.externalProgram || findUserImage?.(config.image) ? new RealTimeMeter(work) : undefined;
         return startContainer(
           { ...config, listImages, onAssumption },
           resolveImage,

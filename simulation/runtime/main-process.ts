@@ -4,10 +4,10 @@
  * replaces it: a process that only idles, or exits at once if the container is expected to end.
  */
 
-import type { ContainerConfig, Signal, StandInImage } from "../../containers/contract/index.js";
+import type { ContainerConfig, ReplacedImage, Signal } from "../../containers/contract/index.js";
 import { SystemError, tryCall } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
-import { answerOtherPorts, createPlaceholder, unsimulatedProgram } from "../images/base/stand-ins.js";
+import { answerOtherPorts, createPlaceholder, unsimulatedProgram } from "../images/base/missing-programs.js";
 import { type Image, resolveCommand } from "../images/image.js";
 import { isSameCommand } from "../kernel/checkpoint/saved-process.js";
 import { findExecutable } from "../kernel/find.js";
@@ -94,12 +94,12 @@ export class MainProcess {
   private start(): Task {
     const { config, supervisor } = this;
     const program =
-      config.standIn?.(config, this.describeImage()) ??
+      config.externalProgram?.(config, this.describeImage()) ??
       (config.placeholder
         ? createPlaceholder({ owner: config, isSilent: config.placeholder === "silent" })
         : this.findSubstitute());
-    if (config.standIn && !config.standIn.isMappedImage) supervisor.handOver();
-    else if (config.standIn || config.placeholder || program === noInterpreter) supervisor.release();
+    if (config.externalProgram && !config.externalProgram.isMappedImage) supervisor.handOver();
+    else if (config.externalProgram || config.placeholder || program === noInterpreter) supervisor.release();
     return this.kernel.start({ args: this.args, program }, { ...this.initialState, supervisor });
   }
 
@@ -130,7 +130,7 @@ export class MainProcess {
     return { supervisor: supervisor.save(), knowledge, gaps: [...(gaps?.values() ?? [])], abandoned, wasSignalled };
   }
 
-  private describeImage(): StandInImage {
+  private describeImage(): ReplacedImage {
     const { servers } = this.supervisor.options.knowledge;
     return {
       isKnown: !this.image.isUnknown,

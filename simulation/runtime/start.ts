@@ -34,7 +34,7 @@ const DEFAULT_TERMINAL_SIZE = { columns: 80, rows: 24 };
 
 /** Builds the container's environment variables, in the order that containerd sets them. */
 const buildEnvironment = (
-  { env, hostname, tty, standIn }: ContainerConfig,
+  { env, hostname, tty, externalProgram }: ContainerConfig,
   image: Image,
   home: string,
 ): Map<string, string> =>
@@ -42,7 +42,7 @@ const buildEnvironment = (
     ["PATH", DEFAULT_PATH],
     ["HOSTNAME", hostname],
     ...(tty ? [["TERM", "xterm"] as const] : []),
-    ...Object.entries({ ...image.env, ...standIn?.imageEnv }),
+    ...Object.entries({ ...image.env, ...externalProgram?.imageEnv }),
     ["HOME", image.env?.HOME ?? home],
     ...env,
   ]);
@@ -63,8 +63,13 @@ function createStreams(config: ContainerConfig, kernel: Kernel, time: KernelOpti
 }
 
 /** A user other than root gets a capability only from the program's file, which is unknown unless it is built in. */
-function mayBindLowPorts({ standIn }: ContainerConfig, image: Image, uid: number, capabilities: bigint): boolean {
-  if (standIn || image.isUnknown) return true;
+function mayBindLowPorts(
+  { externalProgram }: ContainerConfig,
+  image: Image,
+  uid: number,
+  capabilities: bigint,
+): boolean {
+  if (externalProgram || image.isUnknown) return true;
   return (uid === 0 || image.hasBindCapability === true) && includesCapability(capabilities, "NET_BIND_SERVICE");
 }
 
@@ -160,7 +165,7 @@ export function startContainer(
     quota,
   });
   const { user, home } = resolveAccount(config, image.uid ?? 0, root);
-  if (config.standIn?.mapping) setLocalOwner(config, storage, user);
+  if (config.externalProgram?.mapping) setLocalOwner(config, storage, user);
   image.prepareFiles?.(writableRoot);
   const files = start.fork(user);
   files.lacksChownCapability = !includesCapability(kernel.capabilities, "CHOWN");
@@ -181,7 +186,7 @@ export function startContainer(
   const role = carried && ("command" as const);
   const context = { owner: "kubelet", skip, onAttempt: config.onAttempt } as const;
   const initialState = { ...context, env, files, descriptors: stdio.descriptors, role };
-  const hostPaths = config.standIn && config.mounts.map((mount) => resolveHostPath(mount, storage.disks));
+  const hostPaths = config.externalProgram && config.mounts.map((mount) => resolveHostPath(mount, storage.disks));
   const main = new MainProcess(kernel, hostPaths ? { ...config, hostPaths } : config, image, initialState, {
     isStrict,
     root,
@@ -191,7 +196,7 @@ export function startContainer(
   quota.attach(storage.quota);
   void main.exited.then(() => quota.detach());
   setForeground(stdio, main.pid);
-  if (!config.standIn) kernel.work.throttle.terms = createThrottleTerms(config, image, kernel, main);
+  if (!config.externalProgram) kernel.work.throttle.terms = createThrottleTerms(config, image, kernel, main);
   void kernel.whenIdle("brief").then(() => clock.backdate(undefined));
   return new KernelContainer({
     kernel,

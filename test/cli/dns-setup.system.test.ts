@@ -34,7 +34,7 @@ const FILES: Readonly<Record<ResolverMethodName, string>> = {
 };
 /** Those that are installed. */
 const INSTALLED = ["delegate", "link", "macos", "dnsmasq", "networkmanager"] as const;
-/** An in-memory stand-in for the host's files. */
+/** An in-memory fake of the host's files. */
 const filesOf = (texts: Readonly<Record<string, string>>): MachineFiles => ({
   read: (file) => texts[file],
   list: (folder) => [

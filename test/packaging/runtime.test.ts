@@ -26,7 +26,7 @@ function distribution(binary: Buffer, major = 26): { folder: string } {
   return { folder };
 }
 
-/** A clone whose lock file has the checksums of stand-ins for the native packages, which have this binary. */
+/** A clone whose lock file has the checksums of fake native packages, which have this binary. */
 async function cloneFor(platform: string, binary = binaryFor(platform)) {
   const contents = {
     "@lydell/node-pty": { "index.js": "" },

@@ -1,4 +1,4 @@
-/** Implements `mockube kind-assets`, which writes the script that runs the stand-in of `cli/commands/kind`. */
+/** Implements `mockube kind-assets`, which writes the script that runs mockube's `kind` command. */
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { Command } from "commander";
@@ -14,7 +14,7 @@ import { print } from "../../output/print.js";
 
 export function kindAssetsCommand(): Command {
   return new Command("kind-assets")
-    .description("create a stand-in for kind that runs clusters on mockube")
+    .description("write a kind command that creates mockube clusters")
     .argument("<dir>", "folder to write kind to")
     .addHelpText(
       "after",

@@ -1,4 +1,4 @@
-/** The operations of the stand-in for kind. Its clusters are named clusters that run in the background. */
+/** The operations of mockube's `kind` command. Its clusters are named clusters that run in the background. */
 import { existsSync } from "node:fs";
 import path from "node:path";
 import type { Node } from "../../../api/kinds/schema/api/core.v1.js";

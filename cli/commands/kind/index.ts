@@ -1,5 +1,5 @@
 /**
- * The command line of the stand-in for kind, which the script of `mockube kind-assets` runs. As in kind, standard output
+ * The command line of mockube's `kind` command, which the script of `mockube kind-assets` runs. As in kind, standard output
  * has only results, and progress goes to standard error.
  */
 
@@ -117,7 +117,7 @@ function addDeleteCommands(remove: Command): void {
   remove
     .command("clusters [name...]")
     .description("delete several clusters")
-    .option("-A, --all", "delete every cluster that this stand-in has created")
+    .option("-A, --all", "delete every cluster that mockube's kind command has created")
     .addOption(kubeconfigOption())
     .action((names: string[], flags: KindFlags, self: Command) => {
       if (!flags.all && names.length === 0) throw new UserError("no cluster names provided");
@@ -128,7 +128,7 @@ function addDeleteCommands(remove: Command): void {
 function addGetCommands(get: Command): void {
   get
     .command("clusters")
-    .description("list the clusters that this stand-in has created")
+    .description("list the clusters that mockube's kind command has created")
     .action((_flags: KindFlags, self: Command) => {
       const names = listKindClusters();
       if (names.length === 0) report(self, "No kind clusters found.");
@@ -224,7 +224,7 @@ function printVersion(_flags: KindFlags, self: Command): void {
 
 export function kindProgram(): Command {
   const kind = new Command("kind")
-    .description("mockube's stand-in for kind. MOCKUBE_KIND_CONFIG can name a mockube config file for new clusters.")
+    .description("mockube's kind command. MOCKUBE_KIND_CONFIG can name a mockube config file for new clusters.")
     .version(`kind version ${KIND_VERSION}`, "--version")
     .option("-q, --quiet", "print no progress")
     .option("-v, --verbosity <level>", "has no effect");
@@ -235,6 +235,6 @@ export function kindProgram(): Command {
   addLoadCommands(kind.command("load").description("load images onto nodes"));
   kind.command("version").description("print the versions of kind's command line and of mockube").action(printVersion);
   addUnsupported(kind, "build", "mockube needs no node image");
-  addUnsupported(kind, "completion", "the stand-in has no shell completion");
+  addUnsupported(kind, "completion", "mockube's kind command has no shell completion");
   return kind;
 }

@@ -10,7 +10,7 @@ export function upCommand(): Command {
     .description("start a cluster, and run it until Ctrl-C or `mockube down`")
     .optionsGroup("Process:");
   addClusterFlags(command, { ...FLAG_DEFAULTS, state: DEFAULT_STATE_FOLDER })
-    .addOption(new Option("--for-kind", "create a cluster for the stand-in for kind").hideHelp())
+    .addOption(new Option("--for-kind", "create a cluster for mockube's kind command").hideHelp())
     .helpOption(true)
     .addHelpText(
       "after",

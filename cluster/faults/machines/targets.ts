@@ -48,7 +48,9 @@ export function listLiveContainers({ pods }: MachineContext, { metadata }: Pod):
 
 /** Only a mapped image on the pod's network has a process for each container. Any other may serve several pods. */
 export function refuseLocalPrograms(type: string, { metadata }: Pod, containers: readonly ContainerRecord[]): void {
-  const local = containers.find(({ standIn }) => standIn && !standIn.hold && standIn.mapping?.network !== "pod");
+  const local = containers.find(
+    ({ externalProgram }) => externalProgram && !externalProgram.hold && externalProgram.mapping?.network !== "pod",
+  );
   if (local)
     throw invalidFault(
       `${type} cannot apply to container ${local.spec.name} of pod ${metadata.namespace}/${metadata.name}, because its local program may serve several pods. Map its image with the pod's network`,

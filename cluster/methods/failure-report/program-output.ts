@@ -9,7 +9,7 @@ import { formatLog } from "../../../diagnosis/findings/finding.js";
 import type { CallContext } from "../context/call-context.js";
 
 const listContainers = (context: CheckContext, kind: "local" | "real"): InspectedContainer[] => {
-  const findRun = kind === "local" ? context.standInOf : context.realRunOf;
+  const findRun = kind === "local" ? context.externalProgramOf : context.realRunOf;
   return context.informers
     .informer(PODS)
     .list()

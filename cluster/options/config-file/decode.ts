@@ -159,7 +159,7 @@ export function decodeConfig(content: object, folder: string, report: ReportConf
   if ("apiVersion" in content) {
     const isKindClusterConfig = String(content.apiVersion).startsWith("kind.");
     const advice = isKindClusterConfig
-      ? "To use kind's configuration, pass it to the stand-in for kind: see `mockube kind-assets --help`"
+      ? "To use kind's configuration, pass it to mockube's kind command: see `mockube kind-assets --help`"
       : "To load manifests, use --from";
     report(["apiVersion"], `a mockube config file has no apiVersion. ${advice}`);
     return {};

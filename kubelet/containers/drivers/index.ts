@@ -12,17 +12,18 @@ import { SimulatedDriver } from "./simulated.js";
 export function createProgram(target: DriverTarget): ContainerProgram | undefined {
   const { host, pod, record } = target;
   const { spec, role } = record;
-  const standIn = host.standInFor?.(pod, spec);
+  const externalProgram = host.externalProgramFor?.(pod, spec);
   const runtime = host.realImagesFor?.(pod, spec);
   const realRun = runtime && describeRealRun(runtime, pod, record);
   // These outlast the run. Assigning them to every container would make its record larger.
-  if (standIn || record.standIn) record.standIn = standIn;
+  if (externalProgram || record.externalProgram) record.externalProgram = externalProgram;
   if (realRun || record.realRun) record.realRun = realRun;
 
   // Nothing that was estimated from the image holds for a real process.
-  if (runtime || standIn?.isMappedImage) record.prediction = { user: record.prediction?.user, stopCode: 0 };
+  if (runtime || externalProgram?.isMappedImage) record.prediction = { user: record.prediction?.user, stopCode: 0 };
   if (runtime && realRun) return new RealDriver(target, runtime, realRun);
-  if (standIn) return record.prediction?.fault === undefined ? new LocalDriver(target, standIn) : undefined;
+  if (externalProgram)
+    return record.prediction?.fault === undefined ? new LocalDriver(target, externalProgram) : undefined;
 
   const isModule = host.containers.hasUserProgram(resolveImage(spec.image).reference);
   const mode = readContainerMode(pod, spec) ?? (host.isOpaque?.(pod) ? "opaque" : host.containerMode);

@@ -1,9 +1,9 @@
 import {
   type ContainerConfig,
+  type ExternalProgram,
   LAUNCHER_PREFIX,
   type RunningContainer,
   type ShutdownTerms,
-  type StandIn,
 } from "../../../containers/contract/index.js";
 import type { FirstStart } from "../../pod/first-start.js";
 import type { DriverTarget } from "./driver.js";
@@ -16,17 +16,17 @@ export class LocalDriver extends ProcessDriver {
 
   constructor(
     target: DriverTarget,
-    private readonly standIn: StandIn,
+    private readonly externalProgram: ExternalProgram,
   ) {
     super(target);
-    this.hasRealProcess = standIn.isMappedImage === true;
+    this.hasRealProcess = externalProgram.isMappedImage === true;
   }
 
   protected create(config: ContainerConfig): RunningContainer {
     const onLaunched = (error: string | undefined): void => this.onLaunched(error && LAUNCHER_PREFIX + error);
     const simulated = this.host.containers.start({
       ...this.observe(config, this.isResumed),
-      standIn: this.standIn,
+      externalProgram: this.externalProgram,
       onLaunched: this.hasRealProcess ? onLaunched : undefined,
     });
     return new LocalContainer(simulated, () => this.process?.control);
@@ -42,8 +42,8 @@ export class LocalDriver extends ProcessDriver {
   }
 
   override findFirstStart(): FirstStart | undefined {
-    if (this.standIn.hold) return undefined;
-    return super.findFirstStart(this.standIn.mapping?.isServer);
+    if (this.externalProgram.hold) return undefined;
+    return super.findFirstStart(this.externalProgram.mapping?.isServer);
   }
 
   /** A process that is handed over keeps its log, network and hook, and its exit is not recorded. */

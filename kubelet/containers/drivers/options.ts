@@ -2,7 +2,7 @@
 
 import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../../client/api.js";
-import type { Containers, StandIn, UnsavedData } from "../../../containers/contract/index.js";
+import type { Containers, ExternalProgram, UnsavedData } from "../../../containers/contract/index.js";
 import type { ChangeFolders } from "../../folders/change-folders.js";
 import type { ContainerLogs } from "../../logs/index.js";
 import type { ContainerMode } from "../../placeholder/annotations.js";
@@ -34,7 +34,7 @@ export interface ProgramOptions extends SimulationOptions {
   /** Set if the cluster has real images. */
   readonly realRuntime?: RealRuntime | undefined;
   /** Returns a program that replaces the image's program in a new container, if any. */
-  standInFor?(pod: Pod, container: Container): StandIn | undefined;
+  externalProgramFor?(pod: Pod, container: Container): ExternalProgram | undefined;
   /** Whether a local program stands for an image, which is then present on every node. */
   isMappedImage?(image: string): boolean;
   /** Returns undefined unless the container runs its real image. */

@@ -42,7 +42,7 @@ const mayServerListen = ({ podRecord, containers }: HandlerTarget, port: number)
 
 /** Whether no skipped program of another container can have the port, because the container's own server needs it. */
 function isOwnPort({ pod, container, containers }: HandlerTarget, port: number): boolean {
-  if (container.standIn?.isMappedImage || container.realRun)
+  if (container.externalProgram?.isMappedImage || container.realRun)
     return !pod.spec.containers.some(
       ({ name, ports }) => name !== container.spec.name && ports?.some(({ containerPort }) => containerPort === port),
     );

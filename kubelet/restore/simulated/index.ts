@@ -148,13 +148,15 @@ export class SimulatedRestore {
     pod.podRecord = podRecord;
     pod.isExternal = podRecord.containers.some(({ program }) => program?.isSimulated === false);
     // Real containers have an order of their own (restore/real), and one process of `mockube run` serves many pods.
-    const hasOwnOrder = podRecord.containers.some(({ realRun, standIn }) => realRun || (standIn && !standIn.mapping));
+    const hasOwnOrder = podRecord.containers.some(
+      ({ realRun, externalProgram }) => realRun || (externalProgram && !externalProgram.mapping),
+    );
     pod.isHeld = !(pod.isExternal && hasOwnOrder) && pod.before.startOrder > this.heldAfter;
     for (const before of pod.before.containers) {
       const container = podRecord.containers.find(({ spec }) => spec.name === before.name);
       if (!container?.program || container.program.isSimulated === before.wasExternal) continue;
       // It will never start.
-      if (container.standIn?.hold) continue;
+      if (container.externalProgram?.hold) continue;
       // These are about to be killed.
       if (container.failedProbe || hasNewImage(podSpec, container)) continue;
       pod.awaited.push({ container, before, id: container.id });

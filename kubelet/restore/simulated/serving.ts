@@ -81,7 +81,7 @@ function describeServingPod({ uid, namespace, name, containers }: PodRecord): Se
     if (described.ports > 0) firstListenOrder = Math.min(firstListenOrder, program.firstListen?.order ?? 0);
   }
   // A program that was only lucky to find its database in the origin must not race with it in each copy.
-  const servers = containers.filter(({ standIn }) => standIn?.mapping?.isServer);
+  const servers = containers.filter(({ externalProgram }) => externalProgram?.mapping?.isServer);
   if (Number.isFinite(firstListenOrder) && servers.length > 0) {
     // Nor must a replica race with its primary. MySQL would wait a minute for its next attempt.
     const order = servers.some(({ program }) => program?.process?.isClient?.()) ? 0 : -1;

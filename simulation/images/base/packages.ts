@@ -21,7 +21,7 @@ import {
 } from "../../kernel/supervision/real-image.js";
 import { GNU_TOOLS } from "../../lib/command-line/applets.js";
 import { writeAndReturn } from "../../lib/io/write.js";
-import { formatCommandLine, skipCommand } from "./stand-ins.js";
+import { formatCommandLine, skipCommand } from "./missing-programs.js";
 
 const names = (text: string): readonly string[] => text.split(" ");
 

@@ -37,7 +37,7 @@ import { FlagError } from "../../servers/go/flags.js";
 import { sampleApiServer } from "../../servers/sample-apiserver/index.js";
 import { alpineSystem } from "../base/alpine.js";
 import { debianSystem } from "../base/debian.js";
-import { unsimulatedProgram } from "../base/stand-ins.js";
+import { unsimulatedProgram } from "../base/missing-programs.js";
 import { mergeLayers } from "../base/system.js";
 import type { Image, ImageCatalogue } from "../image.js";
 import { coredns } from "./coredns.js";

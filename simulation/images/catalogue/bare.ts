@@ -4,7 +4,7 @@ import { executable, file, folder, nested } from "../../files/layer.js";
 import type { Program } from "../../kernel/program.js";
 import { unsimulatedStub } from "../../kernel/stubs.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
-import { unsimulatedProgram } from "../base/stand-ins.js";
+import { unsimulatedProgram } from "../base/missing-programs.js";
 import type { Image, ImageCatalogue } from "../image.js";
 import { coredns } from "./coredns.js";
 

@@ -13,7 +13,7 @@ import { fetchFromApi } from "../../servers/agnhost/service-account.js";
 import { FlagError, parseGoFlags } from "../../servers/go/flags.js";
 import type { WebPage } from "../../servers/web/client.js";
 import { debianSystem } from "../base/debian.js";
-import { unsimulatedProgram } from "../base/stand-ins.js";
+import { unsimulatedProgram } from "../base/missing-programs.js";
 import { mergeLayers } from "../base/system.js";
 import type { ImageCatalogue } from "../image.js";
 

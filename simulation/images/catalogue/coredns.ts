@@ -8,7 +8,7 @@ import { writeAndReturn } from "../../lib/io/write.js";
 import { serveHttp } from "../../lib/net/http-server.js";
 import { acceptConnections } from "../../lib/net/listener.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
-import { unsimulatedProgram } from "../base/stand-ins.js";
+import { unsimulatedProgram } from "../base/missing-programs.js";
 
 const PORT = 53;
 

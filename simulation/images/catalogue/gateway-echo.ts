@@ -10,7 +10,7 @@ import { serveHttp, type WebHandler, type WebRequest, type WebUpgradeHandler } f
 import { trapStopSignals } from "../../lib/process/signals.js";
 import { createTextResponse, httpError } from "../../servers/go/web.js";
 import { echoWebSocket } from "../../servers/web/websocket-echo.js";
-import { unsimulatedProgram } from "../base/stand-ins.js";
+import { unsimulatedProgram } from "../base/missing-programs.js";
 import type { Image, ImageCatalogue } from "../image.js";
 
 /** Each of these variables selects a server for another protocol. */

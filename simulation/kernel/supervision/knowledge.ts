@@ -72,7 +72,7 @@ interface SupervisedImage {
 interface SupervisedContainer {
   readonly uid?: number;
   readonly env: ReadonlyMap<string, string>;
-  readonly standIn?: { readonly isMappedImage?: boolean; mayListen?(): boolean } | undefined;
+  readonly externalProgram?: { readonly isMappedImage?: boolean; mayListen?(): boolean } | undefined;
   readonly isRootReadOnly?: boolean;
   readonly mounts: readonly Mount[];
   isForeign?(mountPath: string): boolean;
@@ -127,12 +127,12 @@ export class ContainerKnowledge {
 
   /** Whether the container's command runs on the user's machine, where only its volumes and TCP ports are visible. */
   get hasLocalProcess(): boolean {
-    return this.config.standIn?.isMappedImage === true;
+    return this.config.externalProgram?.isMappedImage === true;
   }
 
   /** Whether the local process has opened a TCP port, or may have one that mockube does not see. */
   get hasLocalPort(): boolean {
-    return this.config.standIn?.mayListen?.() !== false;
+    return this.config.externalProgram?.mayListen?.() !== false;
   }
 
   get mounts(): readonly Mount[] {

@@ -31,7 +31,7 @@ export class ProcessTrace implements FileObserver {
   /** An account or variable that the real image may define. */
   private missingAccountOrVariable: string | undefined;
   /**
-   * Data that the process has read and that may differ on a real node, such as a response from the stand-in for an
+   * Data that the process has read and that may differ on a real node, such as a response that mockube gives for an
    * unsimulated server.
    */
   private uncertainInput: Gap | undefined;

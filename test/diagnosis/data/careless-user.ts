@@ -217,7 +217,7 @@ export class CarelessUser {
     return values;
   }
 
-  /** Deletes a custom resource's stand-in, which owns a claim and whose operator is gone. */
+  /** Deletes an object in the role of a custom resource, which owns a claim and whose operator is gone. */
   async #deleteOwnerWithFinalizer(): Promise<void> {
     const claims = await this.cluster.list("pvc", IN_NAMESPACE);
     if (claims.length === 0) return;

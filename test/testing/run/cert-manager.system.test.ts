@@ -3,7 +3,7 @@ import { mockube } from "../../cli/mockube.js";
 import { deployment, manifest, start } from "../../diagnosis/support.js";
 import { scratch } from "../../storage/helpers.js";
 
-describe("the stand-in for cert-manager", () => {
+describe("the simulated cert-manager", () => {
   it("yields while the controller runs under mockube run", async () => {
     const folder = scratch();
     onTestFinished(() => folder.remove());

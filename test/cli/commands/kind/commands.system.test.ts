@@ -112,7 +112,7 @@ describe.runIf(hasTool("kubectl"))("a Helm test that did not run", () => {
     expect(await exec(flag)).toContain('"exitCode":0');
   });
 
-  it("succeeds with the setting that its message advises in the stand-in for kind", async () => {
+  it("succeeds with the setting that its message advises in mockube's `kind` command", async () => {
     const runInKind = async (env: NodeJS.ProcessEnv): Promise<string> => {
       await output(kind("create cluster", env));
       const options = { cwd: home, env: { PATH: process.env.PATH, HOME: home } };
@@ -126,7 +126,7 @@ describe.runIf(hasTool("kubectl"))("a Helm test that did not run", () => {
   });
 });
 
-describe("the stand-in for kind", () => {
+describe("mockube's `kind` command", () => {
   it("creates a cluster from both config files, loads an image, and deletes the cluster", async () => {
     fs.writeFileSync(inHome("mockube.yaml"), "kubernetesVersion: 1.34");
     const env = { MOCKUBE_KIND_CONFIG: "mockube.yaml", KIND_CLUSTER_NAME: "e2e" };

@@ -1,5 +1,5 @@
 /**
- * Stand-ins for programs that mockube cannot run. A skipped command only prints a message. A placeholder replaces a
+ * Replaces the programs that mockube cannot run. A skipped command only prints a message. A placeholder replaces a
  * container's main command: it keeps the container running, and answers HTTP on unused ports.
  */
 import type { Duplex } from "node:stream";
