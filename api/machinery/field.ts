@@ -95,7 +95,7 @@ const MAX_CHARACTERS = 8 * 1024 * 1024;
  * cannot interleave.
  */
 let collector: { readonly errors: FieldError[]; characters: number } | undefined;
-const LIMIT_REACHED = new Error("enough findings");
+const LIMIT_REACHED = new Error("enough errors");
 
 const isFull = ({ errors, characters }: NonNullable<typeof collector>): boolean =>
   errors.length >= MAX_FIELD_ERRORS || characters >= MAX_CHARACTERS;

@@ -245,16 +245,16 @@ export const isConfigMapKey = forbidding(validatorOf(FORMATS.configMapKey, maxCh
 ]);
 
 /** A value and its error messages, of which there may be none. */
-type NameFinding = readonly [value: string, messages: readonly string[]];
+type CheckedName = readonly [value: string, messages: readonly string[]];
 
-function firstInvalid(field: string, findings: readonly NameFinding[]): FieldError[] {
-  const found = findings.find(([, messages]) => messages.length > 0);
+function firstInvalid(field: string, names: readonly CheckedName[]): FieldError[] {
+  const found = names.find(([, messages]) => messages.length > 0);
   return found ? [invalid(field, found[0], found[1].join(","))] : [];
 }
 
 const SEGMENT_COUNTS = { two: 2, three: 3 } as const;
 
-function domainFindings(domain: string, minimum: keyof typeof SEGMENT_COUNTS): NameFinding[] {
+function checkDomain(domain: string, minimum: keyof typeof SEGMENT_COUNTS): CheckedName[] {
   const isShort = domain.split(".").length < SEGMENT_COUNTS[minimum];
   return [
     [domain, isDNS1123Subdomain(domain)],
@@ -263,26 +263,26 @@ function domainFindings(domain: string, minimum: keyof typeof SEGMENT_COUNTS): N
 }
 
 export function isFullyQualifiedName(field: string, value: string): FieldError[] {
-  return value === "" ? [required(field)] : firstInvalid(field, domainFindings(value, "three"));
+  return value === "" ? [required(field)] : firstInvalid(field, checkDomain(value, "three"));
 }
 
 export function isFullyQualifiedDomainName(field: string, value: string): FieldError[] {
   if (value === "") return [required(field)];
   const domain = value.replace(/\.$/, "");
   // Labels matter only in a valid subdomain, which has fewer of them than bytes.
-  const labels = domain.split(".", MAX_SUBDOMAIN_BYTES).map((label): NameFinding => [label, isDNS1123Label(label)]);
-  return firstInvalid(field, [...domainFindings(domain, "two"), ...labels]);
+  const labels = domain.split(".", MAX_SUBDOMAIN_BYTES).map((label): CheckedName => [label, isDNS1123Label(label)]);
+  return firstInvalid(field, [...checkDomain(domain, "two"), ...labels]);
 }
 
 export function isDomainPrefixedPath(field: string, value: string): FieldError[] {
   if (value === "") return [required(field)];
   const [, host, path] = /^([^/]+)\/(.+)$/s.exec(value) ?? [];
   if (!host) return [invalid(field, value, 'must be a domain-prefixed path (such as "acme.io/foo")')];
-  const findings: NameFinding[] = [
+  const names: CheckedName[] = [
     [host, isDNS1123Subdomain(host)],
     [path, PATTERNS.httpPath.test(path) ? [] : [regexError("Invalid path", HTTP_PATH)]],
   ];
-  return findings.flatMap(([part, messages]) => messages.map((message) => invalid(field, part, message)));
+  return names.flatMap(([part, messages]) => messages.map((message) => invalid(field, part, message)));
 }
 
 /** Validates an object's name and returns error messages. `prefix` is true for a generateName. */

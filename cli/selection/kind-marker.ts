@@ -1,6 +1,6 @@
 /**
- * Records which named clusters mockube's `kind` command has created. It lists and deletes no others. The marker holds the
- * cluster's KindSettings, so that `mockube up` resumes with them.
+ * Records which named clusters mockube's `kind` command has created. It lists and deletes no others. The marker holds
+ * the cluster's KindSettings, so that `mockube up` resumes with them.
  */
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";

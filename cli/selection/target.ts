@@ -54,7 +54,7 @@ async function verifyStateFolder(command: Command): Promise<void> {
   if (refusal) refusals.set(command, refusal);
 }
 
-/** The real kind has the same context names as mockube's `kind` command, so the kubeconfig must also name the state folder. */
+/** The real kind gives its contexts the same names, so the kubeconfig must also name the state folder. */
 function selectsOwnKindCluster(kubeconfig: string): boolean {
   const [, name] = /^current-context: *"?(?:[^\s"]+@)?kind-([a-z\d.-]+)"?\s*$/m.exec(kubeconfig) ?? [];
   if (name === undefined) return false;

@@ -3,7 +3,7 @@ import { systemClock } from "../../client/clock/clock.js";
 import type { Controller } from "../../client/controller/types.js";
 import { createCertManagerController } from "../../controllers/cert-manager/index.js";
 import type { CertManagerDeps } from "../../controllers/cert-manager/types.js";
-import { isPlaceholder } from "../../controllers/placeholder-secrets/plan.js";
+import { isPlaceholderSecret } from "../../controllers/placeholder-secrets/plan.js";
 import type { Services } from "../../server/pipeline/contracts/types.js";
 import { seedDefinitions } from "../built-in-objects/seed-definitions.js";
 import { signCertificate } from "./sign.js";
@@ -15,4 +15,4 @@ export const installDefinitions = (services: Services, isProvided: (name: string
   seedDefinitions(services, new URL(FILE, import.meta.url), isProvided);
 
 export const createController = (deps: Pick<CertManagerDeps, "served" | "caCert" | "runsLocalProcess">): Controller =>
-  createCertManagerController({ ...deps, sign: signCertificate, machineTime: systemClock.now, isPlaceholder });
+  createCertManagerController({ ...deps, sign: signCertificate, machineTime: systemClock.now, isPlaceholderSecret });

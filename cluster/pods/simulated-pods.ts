@@ -369,11 +369,11 @@ export function createSimulatedPods({
     issueToken,
   };
   const terminations = new TerminationCounts();
-  const externalPrograms = new ExternalProgramRegistry();
+  const registered = new ExternalProgramRegistry();
   const launchers = new Launchers(() => options.isFolderLost?.() || markLocalPrograms(folder));
   const podFolder = (uid: string): string => kubeletEnvironment.folders.path("pod", uid);
   const mappedImages = new MappedImages(informers, launchers, podFolder);
-  const heldPods = new HeldPods(mappedImages, informers, (uid) => externalPrograms.has(uid));
+  const heldPods = new HeldPods(mappedImages, informers, (uid) => registered.has(uid));
   const probePauses = new ProbePauses();
   const realRuntime = options.createRealRuntime?.({
     clock,
@@ -389,8 +389,7 @@ export function createSimulatedPods({
     const { image = "" } = container;
     options.realImageUsage?.record(pod, image);
     if (!realRuntime?.matches(pod, image) || mappedImages.isMapped(image)) return undefined;
-    const isReplaced =
-      containers.hasUserProgram(resolveImage(image).reference) || externalPrograms.find(pod, container);
+    const isReplaced = containers.hasUserProgram(resolveImage(image).reference) || registered.find(pod, container);
     return isReplaced ? undefined : realRuntime;
   };
   let lostData: readonly UnsavedData[] = [];
@@ -405,7 +404,7 @@ export function createSimulatedPods({
       logs,
       environment: kubeletEnvironment,
       externalProgramFor: (pod, container) =>
-        externalPrograms.find(pod, container) ?? mappedImages.externalProgramFor(pod, container),
+        registered.find(pod, container) ?? mappedImages.externalProgramFor(pod, container),
       isMappedImage: mappedImages.isMapped,
       realRuntime,
       probePauses,
@@ -466,9 +465,8 @@ export function createSimulatedPods({
     kubeletServer: nodeServers.forNode,
     bindUdp: (onMessage, address = API_ADDRESS) => containers.bindUdp(address, onMessage),
     listenOnNodes: nodeServers.listen,
-    registerExternalProgram: (find) => externalPrograms.register(find),
-    hasExternalProgram: (uid) =>
-      externalPrograms.has(uid) || mappedImages.serves(uid) || realRuntime?.serves(uid) === true,
+    registerExternalProgram: (find) => registered.register(find),
+    hasExternalProgram: (uid) => registered.has(uid) || mappedImages.serves(uid) || realRuntime?.serves(uid) === true,
     mappedImages,
     heldPods,
     launchers,

@@ -75,7 +75,7 @@ export interface NetworkStack {
   ): () => void;
   /**
    * Opens a TCP connection. Rejects with ECONNREFUSED, EHOSTUNREACH or ETIMEDOUT. A timeout is reported immediately;
-   * `dial` in `shell/system/connection.ts` waits as a real program would.
+   * `dial` in `simulation/lib/net/connection.ts` waits as a real program would.
    */
   connect(address: string, port: number): Promise<Duplex>;
   /** Returns a line for the user about a name that was not found, or an address and port that were not reached. */

@@ -48,7 +48,7 @@ function findConflict(
 function isSecretProtected(objects: CertManagerObjects, object: ManagedCertificate): boolean {
   const secret = objects.secret(object.metadata.namespace, object.spec?.secretName);
   if (!secret || !SHIM_GROUPS.has(controllerOf(object)?.kind ?? "")) return false;
-  return !objects.deps.isPlaceholder(secret) && !isIssuedByMockube(secret);
+  return !objects.deps.isPlaceholderSecret(secret) && !isIssuedByMockube(secret);
 }
 
 async function issue(
@@ -100,7 +100,7 @@ async function writeSecret(
   try {
     const existing = objects.secret(namespace, name);
     // A placeholder has the wrong type, which no update can change.
-    if (existing && objects.deps.isPlaceholder(existing)) await secrets.delete(namespace, name);
+    if (existing && objects.deps.isPlaceholderSecret(existing)) await secrets.delete(namespace, name);
     const secret = planSecret(object, desired, issued, objects.secret(namespace, name));
     await secrets.patch(namespace, name, "application/apply-patch+yaml", secret, {
       fieldManager: MANAGER,

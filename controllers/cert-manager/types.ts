@@ -121,5 +121,5 @@ export interface CertManagerDeps {
   /** The time by which TLS peers judge a certificate. */
   machineTime(): number;
   runsLocalProcess(podUid: string): boolean;
-  isPlaceholder(secret: Secret): boolean;
+  isPlaceholderSecret(secret: Secret): boolean;
 }

@@ -132,14 +132,14 @@ function planFamily(
   if (slicesLeft > 0) return changes;
 
   // An empty slice tells consumers that the Service has been processed, and has no endpoints.
-  const placeholder = newSlice(service, [], type, CONTROLLER_NAME);
-  const isInPlace = existing.length === 1 && servesAsPlaceholder(existing[0], placeholder);
-  return isInPlace ? { ...changes, delete: [] } : { ...changes, create: [placeholder] };
+  const emptySlice = newSlice(service, [], type, CONTROLLER_NAME);
+  const isInPlace = existing.length === 1 && servesAsEmptySlice(existing[0], emptySlice);
+  return isInPlace ? { ...changes, delete: [] } : { ...changes, create: [emptySlice] };
 }
 
-function servesAsPlaceholder(slice: EndpointSlice, placeholder: EndpointSlice): boolean {
+function servesAsEmptySlice(slice: EndpointSlice, emptySlice: EndpointSlice): boolean {
   const labels = slice.metadata.labels ?? {};
-  const wanted = placeholder.metadata.labels ?? {};
+  const wanted = emptySlice.metadata.labels ?? {};
   const hasLabels = Object.keys({ ...labels, ...wanted }).every((key) => (labels[key] ?? "") === (wanted[key] ?? ""));
   return hasLabels && endpointsOf(slice).length === 0 && !slice.ports?.length;
 }

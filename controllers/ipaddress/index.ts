@@ -52,10 +52,10 @@ export const ipAddressRepairController: Controller = {
         const { namespace, name } = splitKey(key);
         const service = services.get(namespace, name);
         if (!service) return;
-        for (const { address, repair, finding } of planService(service, listers)) {
+        for (const { address, repair, problem } of planService(service, listers)) {
           // A problem that has no repair is reported again by every check.
           if (!repair) scheduleResync();
-          if (finding) recordEvent(service, "Warning", finding.reason, "ClusterIPAllocation", finding.note);
+          if (problem) recordEvent(service, "Warning", problem.reason, "ClusterIPAllocation", problem.note);
           if (repair === "recreate") await removeAddress(address);
           if (repair) await client.resource(IP_ADDRESSES).create("", buildIPAddress(address, service));
         }

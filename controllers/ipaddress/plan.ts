@@ -25,7 +25,7 @@ interface AddressFix {
   readonly address: string;
   /** How to repair the IPAddress. If omitted, the problem is reported but not repaired. */
   readonly repair?: "create" | "recreate";
-  readonly finding?: AddressProblem;
+  readonly problem?: AddressProblem;
 }
 
 export interface AddressListers {
@@ -48,7 +48,7 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
   if (!listers.inRange(address))
     return {
       address,
-      finding: {
+      problem: {
         reason: "ClusterIPOutOfRange",
         note: `Cluster IP ${description} is not within any configured Service CIDR; please recreate service`,
       },
@@ -59,14 +59,14 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
     return {
       address,
       repair: "create",
-      finding: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${description} is not allocated; repairing` },
+      problem: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${description} is not allocated; repairing` },
     };
 
   const parent: Partial<ParentReference> = ipAddress.spec?.parentRef ?? {};
   const wrongReferenceFix: AddressFix = {
     address,
     repair: "recreate",
-    finding: {
+    problem: {
       reason: "ClusterIPNotAllocated",
       note: `the ClusterIP ${description} for Service ${namespace}/${name} has a wrong reference; repairing`,
     },
@@ -84,7 +84,7 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
     address,
     ...(hasExpectedLabels ? {} : { repair: "recreate" as const }),
     ...(hasClusterIP(referencedService, address)
-      ? { finding: { reason: "ClusterIPAlreadyAllocated", note: duplicateNote } }
+      ? { problem: { reason: "ClusterIPAlreadyAllocated", note: duplicateNote } }
       : {}),
   };
 }

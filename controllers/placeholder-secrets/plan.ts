@@ -19,7 +19,7 @@ const PLACEHOLDER_VALUE = Buffer.from("placeholder").toString("base64");
 const VALID_KEY = /^(?!\.$|\.\.)[-.\w]{1,253}$/;
 
 /** Whether this controller created the Secret, and it still holds only dummy values. */
-export const isPlaceholder = ({ metadata, data = {} }: Secret): boolean =>
+export const isPlaceholderSecret = ({ metadata, data = {} }: Secret): boolean =>
   metadata.labels?.[PLACEHOLDER_LABEL] === "true" && Object.values(data).every((value) => value === PLACEHOLDER_VALUE);
 
 /**
@@ -27,7 +27,7 @@ export const isPlaceholder = ({ metadata, data = {} }: Secret): boolean =>
  * fill in.
  */
 export const lacksRealData = (secret: Secret): boolean =>
-  isPlaceholder(secret) || Object.keys(secret.data ?? {}).length === 0;
+  isPlaceholderSecret(secret) || Object.keys(secret.data ?? {}).length === 0;
 
 /**
  * Whether the pod has yet to start. Running pods are excluded, so that a Secret deleted before its pods is not
@@ -59,7 +59,7 @@ function referencedKeys({ spec }: Pod, { keys, volume }: ConfigReference): reado
  */
 export function planPlaceholder(name: string, existing: Secret | undefined, pods: readonly Pod[]): Secret | undefined {
   if (pods.length === 0) return undefined;
-  if (existing && (!isPlaceholder(existing) || existing.immutable)) return undefined;
+  if (existing && (!isPlaceholderSecret(existing) || existing.immutable)) return undefined;
 
   const keysNeededBy = (pod: Pod): string[] =>
     neededSecrets(pod)

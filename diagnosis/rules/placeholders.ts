@@ -6,14 +6,14 @@
 import type { Secret } from "../../api/kinds/schema/api/core.v1.js";
 import { say } from "../../client/explanations/phrase.js";
 import { configReferences } from "../../client/helpers/config-references.js";
-import { isPlaceholder } from "../../controllers/placeholder-secrets/plan.js";
+import { isPlaceholderSecret } from "../../controllers/placeholder-secrets/plan.js";
 import { findConfig } from "../containers/settings.js";
 import type { CheckRule } from "../context.js";
 import { formatList, formatObject } from "../findings/finding.js";
 import { podSpecOf, subjectOf } from "../objects/workloads.js";
 
 export const checkPlaceholder: CheckRule<Secret> = ({ skipHistory }, { ref, object }) => {
-  if (!isPlaceholder(object)) return [];
+  if (!isPlaceholderSecret(object)) return [];
   const keys = formatList(Object.keys(object.data ?? {}));
   const creators = formatList(skipHistory.forNamespace(ref.namespace).secretCreators.map(formatObject));
   return [

@@ -8,10 +8,10 @@ import { textsFor } from "../../ui/texts/class.js";
 import { findListedLab } from "../course/routes.js";
 import { labReference, textsInLanguage } from "../definition/format.js";
 import { requestedStep } from "../engine/routes.js";
+import type { ClassCourse } from "./allowed-labs.js";
 import type { Classroom } from "./classroom.js";
 import type { Enrollment } from "./enrollment.js";
 import { recordsOf } from "./notes.js";
-import type { ClassCourse } from "./pace.js";
 import { detailedResultsCsv, resultsCsv } from "./results.js";
 
 const MAX_ADDED_MINUTES = 24 * 60;

@@ -3,8 +3,8 @@ import { createLimiter } from "../../client/helpers/limiter.js";
 import { UserError } from "../../host/user-error.js";
 import type { Withholding } from "../../ui/protocol/class.js";
 import type { Lab } from "../definition/format.js";
+import { type ClassCourse, type ClassRules, refusalToStart } from "./allowed-labs.js";
 import type { ClassRound, Enrollment } from "./enrollment.js";
-import { type ClassCourse, type ClassRules, refusalToStart } from "./pace.js";
 
 export interface Classroom {
   /** The current lab and its round number. Each lab that the teacher starts begins a new round. */

@@ -8,8 +8,8 @@ import { type Lab, textsInLanguage } from "../definition/format.js";
 import { imagesOf } from "../definition/images.js";
 import { requestedLanguage } from "../engine/routes.js";
 import { phrasesFor } from "../text/phrases.js";
+import type { ClassCourse } from "./allowed-labs.js";
 import type { Notebook } from "./notes.js";
-import type { ClassCourse } from "./pace.js";
 import type { Proctor } from "./proctor.js";
 import { withholdsHelp } from "./withheld-causes.js";
 

@@ -24,6 +24,7 @@ import type { LabSession } from "../engine/session.js";
 import type { Laptops } from "../laptop/laptops.js";
 import { phrasesFor } from "../text/phrases.js";
 import { type ClassAddress, isOnlyProxied } from "./address.js";
+import { type ClassCourse, nextLabInClass } from "./allowed-labs.js";
 import { createTerminalGate, describeWithheldExam, withProctor } from "./exam-site.js";
 import { watchStorage } from "./full-storage.js";
 import { clampCount, type Lesson, openLesson, readLabFiles } from "./lesson.js";
@@ -38,7 +39,6 @@ import {
   recordPassedSteps,
   recordStep,
 } from "./notes.js";
-import { type ClassCourse, nextLabInClass } from "./pace.js";
 import { startProctor, withAddedTime } from "./proctor.js";
 import { withHelpRecording } from "./recording.js";
 import { skipStep } from "./skip.js";

@@ -8,11 +8,11 @@ import { teacherVisitToken } from "../../ui/protocol/class-tokens.js";
 import { createSiteLookup } from "../../ui/server/server.js";
 import type { PageSite, SiteFinder } from "../../ui/server/site.js";
 import { type CourseHost, withCourse } from "../course/routes.js";
+import { type ClassCourse, standingInClass } from "./allowed-labs.js";
 import type { Classroom } from "./classroom.js";
 import { createCodeLimiter } from "./code-limiter.js";
 import { normalizeCode } from "./codes.js";
 import type { Enrollment } from "./enrollment.js";
-import { type ClassCourse, standingInClass } from "./pace.js";
 
 interface ClassSites {
   /** The teacher's token, which opens the board that shows all learners' progress. */

@@ -141,7 +141,7 @@ export interface Process {
   readonly endedBy: Signal | undefined;
   /** @internal Calls `cleanup` when the process ends, unless the returned function has been called before. */
   onExit(cleanup: () => void): () => void;
-  /** @internal Makes a setting part of forks and snapshots while this process runs. See `images/kept-settings.ts`. */
+  /** @internal Makes a setting part of forks and snapshots while this process runs. See `servers/kept-settings.ts`. */
   keepSetting(key: string, describe: DescribeSetting): void;
   /** @internal Returns, once, the value that the setting had in the origin of a fork or a snapshot. */
   takeSetting(key: string): unknown;

@@ -1,5 +1,6 @@
 /**
- * The limit in real time for users' modules and for external programs. They can await anything, and do not count their steps.
+ * The limit in real time for users' modules and for external programs. They can await anything, and do not count
+ * their steps.
  * Their container is therefore charged for the time in which a process is not waiting in a call of its `Process`.
  */
 import type { ContainerWork } from "../kernel/scheduling/work.js";

@@ -43,11 +43,11 @@ function validateApiVersion(text: string | undefined, path: string): FieldError[
   if (!text) return [required(path)];
   const [version, group = "", excess] = text.split("/", 3).reverse();
   if (excess !== undefined) return [invalid(path, text, `unexpected GroupVersion string: ${text}`)];
-  const findings: [value: string, messages: string[]][] = [
+  const results: [value: string, messages: string[]][] = [
     [group, group ? isDNS1123Subdomain(group) : []],
     version ? [version, isDNS1035Label(version)] : [text, ["version must be specified"]],
   ];
-  return findings.flatMap(([value, messages]) =>
+  return results.flatMap(([value, messages]) =>
     messages.length > 0 ? [invalid(path, value, messages.join(","))] : [],
   );
 }

@@ -1,6 +1,6 @@
 /**
- * The command line of mockube's `kind` command, which the script of `mockube kind-assets` runs. As in kind, standard output
- * has only results, and progress goes to standard error.
+ * The command line of mockube's `kind` command, which the script of `mockube kind-assets` runs. As in kind, standard
+ * output has only results, and progress goes to standard error.
  */
 
 import { mkdtemp } from "node:fs/promises";

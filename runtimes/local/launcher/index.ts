@@ -9,10 +9,10 @@ import { type ProcessRoots, suspendProcesses } from "../../common/process-tree.j
 import type { LauncherTransport } from "../link.js";
 import type { CommandRequest, ExecEvent, RunContainer, ToProcess } from "../messages.js";
 import type { RunSettings } from "./description.js";
-import { prepareRunEnvironment } from "./environment.js";
 import { ExecProcess } from "./exec-process.js";
 import { Launch } from "./launch.js";
 import type { ClusterNetworkAccess } from "./pod-network.js";
+import { prepareRunSurroundings } from "./surroundings.js";
 
 /** Lets `mockube run` report on the processes. */
 export interface LaunchObserver {
@@ -72,14 +72,14 @@ export class ProcessLauncher {
         launch?.writeInput(message.bytes === undefined ? undefined : Buffer.from(message.bytes, "base64"));
         break;
       case "files":
-        launch?.update((environment) => environment.updateFiles(message.mount, message.files));
+        launch?.update((surroundings) => surroundings.updateFiles(message.mount, message.files));
         break;
       case "siblings":
-        launch?.update((environment) => environment.network?.setSiblingPorts(message.ports));
+        launch?.update((surroundings) => surroundings.network?.setSiblingPorts(message.ports));
         break;
       case "ports":
         this.clusterPorts = message.ports;
-        for (const each of this.launches.values()) each.update((environment) => environment.network?.updatePorts());
+        for (const each of this.launches.values()) each.update((surroundings) => surroundings.network?.updatePorts());
         break;
       case "connect":
         void this.accept(message.id, launch?.connect(message));
@@ -149,7 +149,7 @@ export class ProcessLauncher {
     const launch: Launch = new Launch(container, {
       after: Promise.all(predecessors),
       outsidePause: (task) => this.outsidePause(container, task),
-      prepare: () => prepareRunEnvironment(container, { ...this.settings, warn }, cluster),
+      prepare: () => prepareRunSurroundings(container, { ...this.settings, warn }, cluster),
       warn,
       onStart(shown) {
         observer?.onStart(container);

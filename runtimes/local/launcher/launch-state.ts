@@ -22,20 +22,20 @@ interface LaunchRequests {
   readonly failure?: Error | undefined;
 }
 
-type LaunchStage<Environment, Process> =
-  | { readonly name: "preparing"; readonly environment?: Environment | undefined; readonly process?: undefined }
-  | { readonly name: "running"; readonly environment: Environment; readonly process: Process }
+type LaunchStage<Surroundings, Process> =
+  | { readonly name: "preparing"; readonly surroundings?: Surroundings | undefined; readonly process?: undefined }
+  | { readonly name: "running"; readonly surroundings: Surroundings; readonly process: Process }
   | {
       readonly name: "ended";
       readonly hasRun: boolean;
-      readonly environment?: undefined;
+      readonly surroundings?: undefined;
       readonly process?: undefined;
     };
 
-export type LaunchState<Environment, Process> = LaunchRequests & LaunchStage<Environment, Process>;
+export type LaunchState<Surroundings, Process> = LaunchRequests & LaunchStage<Surroundings, Process>;
 
-export type LaunchEvent<Environment, Process> =
-  | { readonly type: "prepared"; readonly environment: Environment }
+export type LaunchEvent<Surroundings, Process> =
+  | { readonly type: "prepared"; readonly surroundings: Surroundings }
   | { readonly type: "started"; readonly process: Process }
   | { readonly type: "exited" | "signalled" | "killed" | "finalSaveBegun" | "finalSaveEnded" }
   | { readonly type: "freeze"; readonly isFrozen: boolean }
@@ -69,18 +69,18 @@ export function isFromHibernation({ stop, hibernation }: AnyLaunchState, exitCod
 }
 
 /** Returns the same state for an event that does not apply to it. */
-export function nextLaunchState<Environment, Process>(
-  state: LaunchState<Environment, Process>,
-  event: LaunchEvent<Environment, Process>,
-): LaunchState<Environment, Process> {
+export function nextLaunchState<Surroundings, Process>(
+  state: LaunchState<Surroundings, Process>,
+  event: LaunchEvent<Surroundings, Process>,
+): LaunchState<Surroundings, Process> {
   switch (event.type) {
     case "prepared":
-      return state.name === "preparing" ? { ...state, environment: event.environment } : state;
+      return state.name === "preparing" ? { ...state, surroundings: event.surroundings } : state;
     case "started":
-      if (state.name !== "preparing" || !state.environment) return state;
-      return { ...state, name: "running", environment: state.environment, process: event.process };
+      if (state.name !== "preparing" || !state.surroundings) return state;
+      return { ...state, name: "running", surroundings: state.surroundings, process: event.process };
     case "exited":
-      return { ...state, name: "ended", hasRun: hasRun(state), environment: undefined, process: undefined };
+      return { ...state, name: "ended", hasRun: hasRun(state), surroundings: undefined, process: undefined };
     case "signalled":
       return state.stop === "none" ? { ...state, stop: "signalled" } : state;
     case "killed":

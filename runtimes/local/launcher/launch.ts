@@ -1,4 +1,4 @@
-/** One start of a local process, from preparing its environment to removing it. `launch-state.ts` has its states. */
+/** One start of a local process, from preparing its surroundings to removing them. `launch-state.ts` has its states. */
 
 import type { Socket } from "node:net";
 import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
@@ -24,7 +24,6 @@ import type {
   SaveFailure,
   ShownCommand,
 } from "../messages.js";
-import type { RunEnvironment } from "./environment.js";
 import type { ExecProcess } from "./exec-process.js";
 import {
   hasRun,
@@ -42,6 +41,7 @@ import { createRedisClient } from "./redis/client.js";
 import type { RedisCopy } from "./redis/copy.js";
 import { NoAnswerError, saveRedis } from "./redis/save.js";
 import { continueServers, findServerProcesses, stopServers } from "./server-process.js";
+import type { RunSurroundings } from "./surroundings.js";
 
 /** A save for a copy ends after this time. A final one ends only if the server has done nothing for that long. */
 const SAVE_TIMEOUT_MS = 10_000;
@@ -53,7 +53,7 @@ interface LaunchContext extends PortListeners {
   readonly after: Promise<unknown>;
   /** Runs a task when the launcher's processes are not paused. */
   readonly outsidePause: Limiter;
-  prepare(): Promise<RunEnvironment>;
+  prepare(): Promise<RunSurroundings>;
   warn(line: string): void;
   readonly onOutput: OutputHandler;
   onStart(shown: ShownCommand | undefined): void;
@@ -65,9 +65,9 @@ interface LaunchContext extends PortListeners {
 }
 
 export class Launch {
-  /** Resolves when the process has exited and its environment is removed. */
+  /** Resolves when the process has exited and its surroundings are removed. */
   readonly ended: Promise<void>;
-  private state: LaunchState<RunEnvironment, UserProcess> = PREPARING;
+  private state: LaunchState<RunSurroundings, UserProcess> = PREPARING;
   /** Keeps the steps of the start and the cluster's requests in order. */
   private readonly serialize = createLimiter();
   private readonly spawned: Promise<unknown>;
@@ -87,7 +87,7 @@ export class Launch {
     this.ended = this.awaitExit(spawning);
   }
 
-  private apply(event: LaunchEvent<RunEnvironment, UserProcess>): void {
+  private apply(event: LaunchEvent<RunSurroundings, UserProcess>): void {
     this.state = nextLaunchState(this.state, event);
   }
 
@@ -115,8 +115,8 @@ export class Launch {
     this.commands.add(command);
     await command.run(async (onSpawn) => {
       await this.spawned;
-      // The environment is removed in the same queue, so nothing is opened after that.
-      const prepared = await this.serialize(async () => this.state.environment?.prepareCommand(request));
+      // The surroundings are removed in the same queue, so nothing is opened after that.
+      const prepared = await this.serialize(async () => this.state.surroundings?.prepareCommand(request));
       if (!this.state.process) throw new Error("the container has exited");
       if (typeof prepared !== "object") return prepared;
       const spawn = await loadSpawner(request.terminal);
@@ -140,18 +140,19 @@ export class Launch {
   }
 
   get redis(): RedisCopy | undefined {
-    return this.state.environment?.redis;
+    return this.state.surroundings?.redis;
   }
 
   private async askToSave(isFinal: boolean): Promise<SaveFailure | undefined> {
     const copy = isFinal ? undefined : this.redis;
     // Its folder still has the state that it is about to get.
     if (copy?.isResuming) return undefined;
-    const settings = await this.state.environment?.findRedisSettings();
+    const settings = await this.state.surroundings?.findRedisSettings();
     // A server that does not listen has taken no writes.
     if (!settings) return undefined;
     const { port } = settings;
-    const socket = port > 0 ? await this.state.environment?.connect({ port, isNamed: true, isLocal: true }) : undefined;
+    const socket =
+      port > 0 ? await this.state.surroundings?.connect({ port, isNamed: true, isLocal: true }) : undefined;
     if (!socket && settings.takesSnapshots === false && !copy) return undefined;
     if (!socket) return { reason: "the server has no plain TCP port on 127.0.0.1", wasNotAsked: true };
     // Probes would make a hanging server look busy, so the commands do not count.
@@ -190,8 +191,8 @@ export class Launch {
   }
 
   private listServers(): number[] {
-    const { environment, process, isFrozen } = this.state;
-    const program = isFrozen ? undefined : environment?.serverProgram;
+    const { surroundings, process, isFrozen } = this.state;
+    const program = isFrozen ? undefined : surroundings?.serverProgram;
     return program && process ? findServerProcesses(listProcessIds(process.roots()), program) : [];
   }
 
@@ -206,7 +207,7 @@ export class Launch {
   /** Rejects if the server had to be killed. */
   async stopServer(): Promise<void> {
     const servers = this.listServers();
-    const program = this.state.environment?.serverProgram;
+    const program = this.state.surroundings?.serverProgram;
     if (!program || servers.length === 0) return;
     this.apply({ type: "hibernation", stage: "serverStopped" });
     try {
@@ -244,21 +245,21 @@ export class Launch {
     const { context } = this;
     await this.serialize(async () => {
       await context.after;
-      if (!this.isKilled) this.apply({ type: "prepared", environment: await context.prepare() });
+      if (!this.isKilled) this.apply({ type: "prepared", surroundings: await context.prepare() });
     });
     // Apply the updates that have arrived meanwhile first, so that the process finds its pod's other containers.
     await this.serialize(async () => {});
     await context.outsidePause(async () => {
-      const { environment } = this.state;
-      if (!environment || this.isKilled) return;
-      const process = await environment.start(context.onOutput);
+      const { surroundings } = this.state;
+      if (!surroundings || this.isKilled) return;
+      const process = await surroundings.start(context.onOutput);
       this.apply({ type: "started", process });
       void process.outsideSignal.then((signal) => {
-        if (signal === (environment.stopSignal ?? this.stopSignal)) context.onOutsideSignal();
+        if (signal === (surroundings.stopSignal ?? this.stopSignal)) context.onOutsideSignal();
       });
-      context.onStart(environment.shown);
+      context.onStart(surroundings.shown);
       this.ports?.poll((task) => this.update(task));
-      void environment.redis?.resume(context).then(() => this.update((current) => this.ports?.report(current)));
+      void surroundings.redis?.resume(context).then(() => this.update((current) => this.ports?.report(current)));
     });
   }
 
@@ -267,31 +268,31 @@ export class Launch {
     try {
       await spawning;
       const code = (await this.state.process?.exited) ?? SIGKILL_EXIT_CODE;
-      const { failure, environment } = this.state;
-      exit = { code, terminationMessage: failure?.message ?? environment?.readTerminationMessage() };
+      const { failure, surroundings } = this.state;
+      exit = { code, terminationMessage: failure?.message ?? surroundings?.readTerminationMessage() };
       if (isFromHibernation(this.state, code)) exit = { code: 0, isFromHibernation: true };
     } catch (error) {
       this.apply({ type: "failed", error: error as Error });
       exit = { code: SIGKILL_EXIT_CODE, startError: (error as Error).message };
     }
-    const { environment } = this.state;
+    const { surroundings } = this.state;
     this.apply({ type: "exited" });
     // The container's PID namespace cannot end while a frozen nsenter has a child in it.
     this.endFreeze();
-    await this.serialize(async () => environment?.close()).catch((error: Error) => this.context.warn(error.message));
+    await this.serialize(async () => surroundings?.close()).catch((error: Error) => this.context.warn(error.message));
     this.context.onExit(exit, this.state.failure);
   }
 
   /** Also reports new ports, so that a copy need not wait for the next poll. */
   async sample(): Promise<ProcessSample | undefined> {
     if (this.state.name !== "running") return undefined;
-    await this.ports?.report(this.state.environment);
+    await this.ports?.report(this.state.surroundings);
     return sampleProcesses(listProcessIds(this.roots));
   }
 
-  /** Runs a task on the environment, once it exists. A failure stops the process. */
-  update(task: (environment: RunEnvironment) => unknown): void {
-    this.serialize(async () => this.state.environment && task(this.state.environment)).catch((error: Error) => {
+  /** Runs a task on the surroundings, once they exist. A failure stops the process. */
+  update(task: (surroundings: RunSurroundings) => unknown): void {
+    this.serialize(async () => this.state.surroundings && task(this.state.surroundings)).catch((error: Error) => {
       this.apply({ type: "failed", error });
       this.kill();
     });
@@ -299,13 +300,13 @@ export class Launch {
 
   async connect(requested: RequestedPort): Promise<Socket | undefined> {
     await this.spawned;
-    const { environment } = this.state;
-    const socket = await environment?.connect(requested);
-    if (!socket || !environment) return undefined;
+    const { surroundings } = this.state;
+    const socket = await surroundings?.connect(requested);
+    if (!socket || !surroundings) return undefined;
     // A server may close its side before the client is joined.
     socket.allowHalfOpen = true;
     socket.setNoDelay().on("error", () => {});
-    await this.ports?.reportConnection(environment, requested.port);
+    await this.ports?.reportConnection(surroundings, requested.port);
     return socket.destroyed ? undefined : socket;
   }
 
@@ -342,7 +343,7 @@ export class Launch {
   }
 
   private stop(): void {
-    if (!this.isStopped) this.deliver(this.state.environment?.stopSignal ?? this.stopSignal);
+    if (!this.isStopped) this.deliver(this.state.surroundings?.stopSignal ?? this.stopSignal);
     this.apply({ type: "signalled" });
   }
 

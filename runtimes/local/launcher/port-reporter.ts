@@ -1,5 +1,5 @@
 /** Tells the cluster where a local process listens, and whether its server's first start was left unfinished. */
-import type { RunEnvironment } from "./environment.js";
+import type { RunSurroundings } from "./surroundings.js";
 
 /** The process's ports are polled at growing intervals, because a server opens them soon after its start. */
 const PORT_POLL_MS = { first: 20, last: 1000, factor: 1.3 };
@@ -9,8 +9,8 @@ export interface PortListeners {
   onUnfinishedSetup(mark: string | undefined): void;
 }
 
-/** Runs a task on the process's environment, unless that has been removed. */
-type WithEnvironment = (task: (environment: RunEnvironment) => Promise<void>) => void;
+/** Runs a task on the process's surroundings, unless they have been removed. */
+type WithSurroundings = (task: (surroundings: RunSurroundings) => Promise<void>) => void;
 
 export class PortReporter {
   private ports: readonly number[] = [];
@@ -23,10 +23,10 @@ export class PortReporter {
     private readonly listeners: PortListeners,
   ) {}
 
-  async report(environment: RunEnvironment): Promise<void> {
-    const ports = await environment.listeningPorts();
+  async report(surroundings: RunSurroundings): Promise<void> {
+    const ports = await surroundings.listeningPorts();
     // This comes first, so that it is known when the pod becomes ready.
-    const mark = environment.findUnfinishedSetup();
+    const mark = surroundings.findUnfinishedSetup();
     if (mark !== this.setupMark) this.listeners.onUnfinishedSetup(mark);
     this.setupMark = mark;
     if (ports.join() !== this.ports.join()) this.listeners.onListening(ports);
@@ -34,19 +34,19 @@ export class PortReporter {
   }
 
   /** The client may fork the cluster before the next poll, and the fork must know that this process serves. */
-  async reportConnection(environment: RunEnvironment, port: number): Promise<void> {
+  async reportConnection(surroundings: RunSurroundings, port: number): Promise<void> {
     if (this.reachedPorts.has(port)) return;
-    await this.report(environment).catch(() => {});
+    await this.report(surroundings).catch(() => {});
     this.reachedPorts.add(port);
   }
 
-  poll(withEnvironment: WithEnvironment, delayMs = PORT_POLL_MS.first): void {
+  poll(withSurroundings: WithSurroundings, delayMs = PORT_POLL_MS.first): void {
     const { last, factor } = PORT_POLL_MS;
-    const report = async (environment: RunEnvironment): Promise<void> => {
-      await this.report(environment);
+    const report = async (surroundings: RunSurroundings): Promise<void> => {
+      await this.report(surroundings);
       const isUp = this.declaredPorts.length > 0 && this.declaredPorts.every((port) => this.ports.includes(port));
-      this.poll(withEnvironment, isUp ? last : Math.min(delayMs * factor, last));
+      this.poll(withSurroundings, isUp ? last : Math.min(delayMs * factor, last));
     };
-    setTimeout(() => withEnvironment(report), delayMs).unref();
+    setTimeout(() => withSurroundings(report), delayMs).unref();
   }
 }

@@ -7,7 +7,7 @@ type RegexInstruction =
   | { readonly kind: "place"; readonly anchor: RegexAnchor }
   | { readonly kind: "save"; readonly slot: number }
   /** Continues at both instruction indexes, preferring the first. With equal targets, it is a plain jump. */
-  | { readonly kind: "fork"; first: number; second: number }
+  | { readonly kind: "branch"; first: number; second: number }
   | { readonly kind: "found" };
 
 /** The position at which a capture group starts or ends. A thread's marks form a linked list, newest first. */
@@ -84,7 +84,7 @@ class PikeSearch {
         if (position < text.length && instruction.set[text.charCodeAt(position) & 255])
           next.push({ step: step + 1, start, captures });
         break;
-      case "fork":
+      case "branch":
         stack.push({ step: instruction.second, start, captures }, { step: instruction.first, start, captures });
         break;
       case "save":
@@ -143,12 +143,12 @@ export class PikeVm {
   }
 
   private compileAlternatives(nodes: readonly RegexNode[]): void {
-    // Each alternative but the last starts with a fork to the next one, and ends with a jump past them all.
+    // Each alternative but the last starts with a branch to the next one, and ends with a jump past them all.
     const exitJumps = nodes.slice(0, -1).map((node) => {
-      const fork = this.emitFork();
+      const branch = this.emitBranch();
       this.compile(node);
-      const end = this.emitFork();
-      fork.second = this.instructions.length;
+      const end = this.emitBranch();
+      branch.second = this.instructions.length;
       return end;
     });
     this.compile(nodes[nodes.length - 1]);
@@ -158,28 +158,28 @@ export class PikeVm {
   private compileRepeat({ node, min, max }: Extract<RegexNode, { kind: "repeat" }>): void {
     for (let i = 0; i < min; i++) this.compile(node);
     if (Number.isFinite(max)) {
-      // Each optional repetition starts with a fork that skips all the remaining ones.
-      const forks = Array.from({ length: max - min }, () => {
-        const fork = this.emitFork();
+      // Each optional repetition starts with a branch that skips all the remaining ones.
+      const branches = Array.from({ length: max - min }, () => {
+        const branch = this.emitBranch();
         this.compile(node);
-        return fork;
+        return branch;
       });
-      for (const fork of forks) fork.second = this.instructions.length;
+      for (const branch of branches) branch.second = this.instructions.length;
       return;
     }
 
-    const fork = this.emitFork();
+    const branch = this.emitBranch();
     const loopStart = this.instructions.length - 1;
     this.compile(node);
-    const jumpBack = this.emitFork();
+    const jumpBack = this.emitBranch();
     jumpBack.first = jumpBack.second = loopStart;
-    fork.second = this.instructions.length;
+    branch.second = this.instructions.length;
   }
 
-  /** Emits a fork instruction. Both of its targets point to the next instruction until the caller changes them. */
-  private emitFork(): { kind: "fork"; first: number; second: number } {
+  /** Emits a branch instruction. Both of its targets point to the next instruction until the caller changes them. */
+  private emitBranch(): { kind: "branch"; first: number; second: number } {
     const next = this.instructions.length + 1;
-    return this.emit({ kind: "fork", first: next, second: next });
+    return this.emit({ kind: "branch", first: next, second: next });
   }
 }
 

@@ -50,7 +50,7 @@ describe("IPAddress repair planning", () => {
       [["recreate", undefined]],
     ],
   ])("%s", (_, subject, known, expected) => {
-    expect(planService(subject, known).map((fix) => [fix.repair, fix.finding?.reason])).toEqual(expected);
+    expect(planService(subject, known).map((fix) => [fix.repair, fix.problem?.reason])).toEqual(expected);
   });
 
   const at = (object: Fixture, age: number): Fixture => ({

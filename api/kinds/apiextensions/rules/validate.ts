@@ -44,7 +44,7 @@ export interface RuleValidationResult {
 type RuleBindings = Readonly<Record<string, CelValue>>;
 
 /** Why a rule did not pass. */
-interface RuleFinding {
+interface RuleFailure {
   readonly text: string;
   /** The rule, if it ran and rejected the value. Absent if it could not be evaluated. */
   readonly rejectedBy?: CompiledRule;
@@ -53,14 +53,14 @@ interface RuleFinding {
 }
 
 const STOPPED = "no further validation rules will be run";
-const EXHAUSTED: RuleFinding = { text: OUT_OF_BUDGET, isFatal: true };
+const EXHAUSTED: RuleFailure = { text: OUT_OF_BUDGET, isFatal: true };
 
 const nameOf = ({ message, rule }: ValidationRule): string => trimSpace(message || rule);
 
 function describeRuntimeError(
   { error, isOverCostLimit }: Extract<EvaluationResult, { error: string }>,
   name: string,
-): RuleFinding {
+): RuleFailure {
   if (error.startsWith("no such overload"))
     return {
       text: `'${error}': call arguments did not match a supported operator, function or macro signature for rule: ${name}`,
@@ -70,7 +70,7 @@ function describeRuntimeError(
 }
 
 /** Chooses the text of a rejection. `computed` is the result of the rule's messageExpression. */
-function describeRejection(source: ValidationRule, computed: EvaluationResult | undefined): RuleFinding {
+function describeRejection(source: ValidationRule, computed: EvaluationResult | undefined): RuleFailure {
   if (computed && "error" in computed && computed.isOverCostLimit) {
     const expression = quote(source.messageExpression ?? "");
     return { text: `${STOPPED} due to call cost exceeds limit for messageExpression: ${expression}`, isFatal: true };
@@ -80,7 +80,7 @@ function describeRejection(source: ValidationRule, computed: EvaluationResult | 
   return { text: source.message ? nameOf(source) : `failed rule: ${nameOf(source)}` };
 }
 
-function toFieldError({ text, rejectedBy, isFatal }: RuleFinding, target: RuleTarget, type: string): FieldError {
+function toFieldError({ text, rejectedBy, isFatal }: RuleFailure, target: RuleTarget, type: string): FieldError {
   const field = joinPath(pathOf(target), rejectedBy?.field ?? "") || "<nil>";
   if (!rejectedBy || isFatal) return invalid(field, type, text);
   const showsValue = type !== "object" && type !== "array";
@@ -124,7 +124,7 @@ class RuleRun {
     return { errors: this.errors, warnings: this.warnings, budget: isComplete ? this.budget : -1 };
   }
 
-  /** Returns false after a fatal finding. */
+  /** Returns false after a fatal failure. */
   private checkValue(target: RuleTarget, node: Structural, { list, usesOldSelf, toCelValue }: SchemaRules): boolean {
     if (this.budget <= 0) {
       this.record(EXHAUSTED, target, node);
@@ -134,14 +134,14 @@ class RuleRun {
     const bindings: RuleBindings =
       usesOldSelf && isPresent(target.old) ? { self, oldSelf: toCelValue(target.old) } : { self };
     for (const rule of list) {
-      const finding = this.judge(rule, bindings);
-      if (finding) this.record(finding, target, node);
-      if (finding?.isFatal) return false;
+      const failure = this.judge(rule, bindings);
+      if (failure) this.record(failure, target, node);
+      if (failure?.isFatal) return false;
     }
     return true;
   }
 
-  private judge(compiled: CompiledRule, plain: RuleBindings): RuleFinding | undefined {
+  private judge(compiled: CompiledRule, plain: RuleBindings): RuleFailure | undefined {
     const { rule, source } = compiled;
     const bindings = bindingsFor(compiled, plain);
     if (!rule || !bindings) return undefined;
@@ -152,7 +152,7 @@ class RuleRun {
     return result.value === true ? undefined : { ...this.explain(compiled, plain), rejectedBy: compiled };
   }
 
-  private explain({ source, message }: CompiledRule, bindings: RuleBindings): RuleFinding {
+  private explain({ source, message }: CompiledRule, bindings: RuleBindings): RuleFailure {
     const computed = message && "program" in message ? this.runAndCharge(message.program, bindings) : undefined;
     if (this.budget >= 0) return describeRejection(source, computed);
     return { text: `messageExpression evaluation failed due to running out of cost budget, ${STOPPED}`, isFatal: true };
@@ -164,9 +164,9 @@ class RuleRun {
     return result;
   }
 
-  private record(finding: RuleFinding, target: RuleTarget, node: Structural): void {
-    const error = toFieldError(finding, target, node.props.type ?? "");
-    const isForgivable = finding.rejectedBy && !finding.rejectedBy.usesOldSelf;
+  private record(failure: RuleFailure, target: RuleTarget, node: Structural): void {
+    const error = toFieldError(failure, target, node.props.type ?? "");
+    const isForgivable = failure.rejectedBy && !failure.rejectedBy.usesOldSelf;
     if (isForgivable && this.ratchetBase && isUnchanged(target, this.ratchetBase))
       this.warnings.push(`${error.field}: ${error.message}`);
     else this.errors.push(error);

@@ -11,7 +11,7 @@ import {
 
 type Event = LaunchEvent<string, string>;
 
-const PREPARED = { type: "prepared", environment: "environment" } as const;
+const PREPARED = { type: "prepared", surroundings: "surroundings" } as const;
 const STARTED = { type: "started", process: "process" } as const;
 const RUNNING = [PREPARED, STARTED];
 const FROZEN = [...RUNNING, { type: "freeze", isFrozen: true }] as const;
@@ -21,9 +21,9 @@ const stateAfter = (events: readonly Event[]) => events.reduce<LaunchState<strin
 describe("the state of a launch", () => {
   it.each<[string, readonly Event[], object]>([
     ["serves once its process runs", RUNNING, { name: "running", hasRun: true, isServing: true }],
-    ["cannot run without an environment", [STARTED], { name: "preparing", hasRun: false }],
+    ["cannot run without surroundings", [STARTED], { name: "preparing", hasRun: false }],
     ["remembers that it has run", [...RUNNING, { type: "exited" }], { hasRun: true, process: undefined }],
-    ["stays ended", [{ type: "exited" }, ...RUNNING], { name: "ended", hasRun: false, environment: undefined }],
+    ["stays ended", [{ type: "exited" }, ...RUNNING], { name: "ended", hasRun: false, surroundings: undefined }],
     ["keeps a signal from before its start", [{ type: "signalled" }, ...RUNNING], { isServing: false }],
     ["stays killed after a signal", [{ type: "killed" }, { type: "signalled" }], { stop: "killed" }],
     ["freezes for a fault", FROZEN, { mustBeFrozen: true }],

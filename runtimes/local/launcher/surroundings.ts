@@ -45,7 +45,7 @@ import { describeServer } from "./servers/describe.js";
 import { findMappedServer, type InstalledServer } from "./servers/find.js";
 import { hasStartScript } from "./start-script.js";
 
-export interface RunEnvironment extends Pick<LocalDescription, "shown" | "stopSignal"> {
+export interface RunSurroundings extends Pick<LocalDescription, "shown" | "stopSignal"> {
   /** Returns why the command must be simulated, or undefined if all of the container's must. */
   prepareCommand(request: CommandRequest): Promise<PreparedCommand | string | undefined>;
   start(onOutput: OutputHandler): Promise<UserProcess>;
@@ -166,7 +166,7 @@ async function carryOut(
   server: InstalledServer | undefined,
   cluster: ClusterNetworkAccess,
   cleanup: ShutdownStack,
-): Promise<RunEnvironment> {
+): Promise<RunSurroundings> {
   const { container, settings, folder, volumes, hasMounts } = start;
   const description = describeProcess(start, server);
   const { argv, env, stdin, workingDir, isolatesProcesses, notice } = description;
@@ -268,18 +268,18 @@ function describeProcess(start: LocalStart, server: InstalledServer | undefined)
   return server ? describeServer(start, image, server) : describeMapping(start, image);
 }
 
-export async function prepareRunEnvironment(
+export async function prepareRunSurroundings(
   container: RunContainer,
   settings: RunSettings,
   cluster: ClusterNetworkAccess,
-): Promise<RunEnvironment> {
+): Promise<RunSurroundings> {
   if (!existsSync(settings.cwd)) throw new UserError(`the folder ${settings.cwd} does not exist`);
   const server = await findMappedServer(container.image);
   const argv = server ? [server.program] : resolveProgram(settings.command ?? [], settings.cwd);
   refuseCrlfScript(argv[0]);
   // Files such as the pod's resolv.conf apply only on the pod's network.
   const unused = container.mounts.filter(({ kind }) => kind === "file" && settings.network !== "pod");
-  const prepare = ({ hasMounts }: Pick<LocalStart, "hasMounts">): Promise<RunEnvironment> =>
+  const prepare = ({ hasMounts }: Pick<LocalStart, "hasMounts">): Promise<RunSurroundings> =>
     withStartFolder(container, (folder, cleanup) => {
       const volumes = placeVolumes(folder, container.mounts.map(decodeMount)).filter(
         ({ path }) => !unused.some((mount) => mount.path === path),
