@@ -91,14 +91,7 @@ describe("Docker", () => {
   });
   it("copies what npm ci needs, and does not run as root", () => {
     const ignored = read(".dockerignore").split("\n");
-    for (const needed of [
-      "package.json",
-      "package-lock.json",
-      "scripts",
-      "cli",
-      "cluster",
-      "tsconfig.json",
-    ])
+    for (const needed of ["package.json", "package-lock.json", "scripts", "cli", "cluster", "tsconfig.json"])
       expect(ignored).not.toContain(needed);
     expect(dockerfile).toMatch(/^USER node$/m);
   });

@@ -68,7 +68,9 @@ describe("the package", () => {
     expect(pages).toEqual(expect.arrayContaining(["README.md", "docs/clusters.md"]));
     const missing = pages.flatMap((page) =>
       linksOf(page).flatMap((to) =>
-        CONTRIBUTOR_PAGE.test(to) || packed.some((file) => file === to || file.startsWith(`${to}/`)) ? [] : `${page} -> ${to}`,
+        CONTRIBUTOR_PAGE.test(to) || packed.some((file) => file === to || file.startsWith(`${to}/`))
+          ? []
+          : `${page} -> ${to}`,
       ),
     );
     expect(missing).toEqual([]);
