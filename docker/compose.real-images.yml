@@ -1,4 +1,4 @@
-# A cluster whose pods run real images. docs/docker.md says what its privileges allow.
+# A cluster whose pods run real images. docs/installation.md#run-in-docker says what its privileges allow.
 name: mockube-real-images
 services:
   mockube:

@@ -1,5 +1,5 @@
 // Writes cert-manager's CRDs, from its Go module. Needs Go.
-// After changing VERSION, look for new fields of Certificates and issuers, and update docs/reference/cert-manager.md.
+// After changing VERSION, look for new fields of Certificates and issuers, and update docs/operators.md#certificates-with-cert-manager.
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import os from "node:os";

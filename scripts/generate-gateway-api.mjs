@@ -1,5 +1,5 @@
 // Writes the CRDs of the Gateway API's standard channel, from its Go module. Needs Go.
-// After changing VERSION, run the conformance suite again, and update docs/reference/networking.md and scripts/e2e/README.md.
+// After changing VERSION, run the conformance suite again, and update docs/networking.md and scripts/e2e/README.md.
 // The suite dials the addresses of Gateways, so run it only in a network namespace that has nothing but loopback.
 // Route 198.51.100.0/24 to loopback there, and relay each connection to `cluster.portForward`.
 import { execFileSync } from "node:child_process";

@@ -5,7 +5,7 @@ body:
     attributes:
       value: >-
         Don't post tokens, kubeconfigs or state folders. For a vulnerability, follow SECURITY.md instead.
-        docs/API_COVERAGE.md lists the known differences from Kubernetes.
+        docs/differences.md lists the known differences from Kubernetes.
   - type: input
     id: version
     attributes:

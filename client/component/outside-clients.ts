@@ -13,7 +13,7 @@ import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { ReactionProgress } from "./reaction-progress.js";
 
-/** None of these limits runs out on simulated work that can still go on. docs/reference/clock.md states `pause`. */
+/** None of these limits runs out on simulated work that can still go on. docs/clock.md states `pause`. */
 export const OUTSIDE_CLIENT_WAIT_MS = {
   /** A call waits this long for a component whose request is held by a webhook or a fault. */
   response: 2000,
@@ -23,7 +23,7 @@ export const OUTSIDE_CLIENT_WAIT_MS = {
   responseBetweenTimers: 100,
   /** The pause that ends a reaction. Controllers are promised 100 ms, and the rest is for a busy machine. */
   pause: 250,
-  /** A reaction without progress for this long is a loop, and no longer holds the clock (docs/reference/clock.md). */
+  /** A reaction without progress for this long is a loop, and no longer holds the clock (docs/clock.md). */
   reaction: 10_000,
 } as const;
 

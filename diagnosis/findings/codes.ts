@@ -15,56 +15,56 @@ export const FINDINGS = {
   Failed: finding(["error"], "A Job or pod has failed."),
   InvalidManifest: finding(
     ["error"],
-    "A file of a [checked path](../helm.md) cannot be rendered, or the API server refuses its object.",
+    "A file of a [checked path](../check.md) cannot be rendered, or the API server refuses its object.",
   ),
   UndefinedObject: finding(
     ["error", "warning"],
-    "A checked path names an object that it [should have defined](../helm.md#what-your-cluster-must-supply). For a claim that nothing contradicts, it is a warning.",
+    "A checked path names an object that it [should have defined](../check.md#stand-ins). For a claim that nothing contradicts, it is a warning.",
   ),
   DeletedObject: finding(
     ["error"],
-    "The upgrade of a checked path [deletes a CRD, a Namespace or a PersistentVolume](check-paths.md#removals).",
+    "The upgrade of a checked path [deletes a CRD, a Namespace or a PersistentVolume](../check.md#removals).",
   ),
   MovedObject: finding(
     ["warning"],
-    "A claim, a volume, a CRD or a Namespace has [moved to another kustomization](check-paths.md#removals), so the one that had it may prune it.",
+    "A claim, a volume, a CRD or a Namespace has [moved to another kustomization](../check.md#removals), so the one that had it may prune it.",
   ),
   UnusedAllowance: finding(
     ["warning"],
-    "`--allow-removal` or its trailer [names something](check-paths.md#acknowledge-a-removal) that the upgrade does not remove.",
+    "`--allow-removal` or its trailer [names something](../check.md#acknowledge-a-removal) that the upgrade does not remove.",
   ),
   ServiceOutage: finding(
     ["error", "note"],
-    "A Service [loses all of its ready endpoints](check-paths.md#during-the-upgrade) while a checked path is upgraded. It is a note if a strategy, a single replica or a removal implies that.",
+    "A Service [loses all of its ready endpoints](../check.md#during-the-upgrade) while a checked path is upgraded. It is a note if a strategy, a single replica or a removal implies that.",
   ),
   TooFewReadyPods: finding(
     ["warning"],
-    "While a checked path is upgraded, a workload has [fewer ready pods than its strategy allows](check-paths.md#during-the-upgrade).",
+    "While a checked path is upgraded, a workload has [fewer ready pods than its strategy allows](../check.md#during-the-upgrade).",
   ),
   StaleVariables: finding(
     ["warning"],
-    "The upgrade of a checked path changes variables in a ConfigMap or Secret, but [does not replace the pods](check-paths.md#changes-without-effect) that have read them.",
+    "The upgrade of a checked path changes variables in a ConfigMap or Secret, but [does not replace the pods](../check.md#changes-without-effect) that have read them.",
   ),
   UnappliedCRD: finding(
     ["warning"],
-    "A CRD in the folder `crds` of a checked chart is new or has changed, but [Helm does not apply it](check-paths.md#changes-without-effect) in an upgrade.",
+    "A CRD in the folder `crds` of a checked chart is new or has changed, but [Helm does not apply it](../check.md#changes-without-effect) in an upgrade.",
   ),
   OtherReleaseValues: finding(
     ["warning"],
-    "The [recorded release](check-repositories.md#recordings) of a checked chart has values that the flags change or leave out.",
+    "The [recorded release](../repositories.md#production) of a checked chart has values that the flags change or leave out.",
   ),
   RegeneratedSecret: finding(
     ["warning"],
-    "Every upgrade of a checked chart [generates new values](check-paths.md#generated-secrets) for a Secret. Certificates and salted hashes do not count.",
+    "Every upgrade of a checked chart [generates new values](../check.md#changed-passwords) for a Secret. Certificates and salted hashes do not count.",
   ),
   IncompatibleData: finding(
     ["error", "warning"],
-    "The upgrade of a checked path gives a database [a version that refuses the data](check-paths.md#database-versions) on its claim. It is a warning if that is not certain, as for an image that is only built on a known database.",
+    "The upgrade of a checked path gives a database [a version that refuses the data](../check.md#database-versions) on its claim. It is a warning if that is not certain, as for an image that is only built on a known database.",
   ),
   HelmReleaseFailed: finding(["error"], "The latest revision of a Helm release has failed."),
   HelmTestFailed: finding(
     ["error", "warning"],
-    "Helm has recorded that [a test of the latest revision has failed](check.md#helm-releases), and the test's pod or Job is gone or still running. It is a warning if that has succeeded since.",
+    "Helm has recorded that [a test of the latest revision has failed](../check.md#helm-releases), and the test's pod or Job is gone or still running. It is a warning if that has succeeded since.",
   ),
   HelmReleasePending: finding(
     ["warning", "note"],
@@ -72,7 +72,7 @@ export const FINDINGS = {
   ),
   RefusedUpdate: finding(
     ["warning", "note"],
-    "The API server has [refused an update](check.md#refused-updates). It is a warning while a client keeps repeating it.",
+    "The API server has [refused an update](../check.md#refused-updates). It is a warning while a client keeps repeating it.",
   ),
   TemplateNotRun: finding(
     ["note"],
@@ -84,19 +84,19 @@ export const FINDINGS = {
   ),
   ErasedClaim: finding(
     ["warning", "note"],
-    "A claim was deleted, and [its data](check.md#data-that-is-left-behind) was erased, or will be. While the files still exist, it is a warning.",
+    "A claim was deleted, and [its data](../check.md#data-that-is-left-behind) was erased, or will be. While the files still exist, it is a warning.",
   ),
   StrandedClaim: finding(
     ["warning", "note"],
-    "A volume still has [its data](check.md#data-that-is-left-behind), but the workload no longer mounts it.",
+    "A volume still has [its data](../check.md#data-that-is-left-behind), but the workload no longer mounts it.",
   ),
   HiddenData: finding(
     ["warning", "note"],
-    "A volume is still mounted, but another `subPath` or data directory hides [its data](check.md#data-that-is-left-behind).",
+    "A volume is still mounted, but another `subPath` or data directory hides [its data](../check.md#data-that-is-left-behind).",
   ),
   PendingErasure: finding(
     ["warning", "note"],
-    "Files are [about to be erased](volumes.md#warnings-about-erasures) by a deletion, a scale-down, a Job's TTL or a Helm command that is waiting or has failed.",
+    "Files are [about to be erased](../volumes.md#warnings-about-erasures) by a deletion, a scale-down, a Job's TTL or a Helm command that is waiting or has failed.",
   ),
   MovedMount: finding(["note"], "A volume is mounted at another path, and the program's data directory is unknown."),
   OutdatedPod: finding(["warning"], "A StatefulSet has adopted a pod whose `subdomain` is not its `serviceName`."),
@@ -111,7 +111,7 @@ export const FINDINGS = {
   ),
   Restarted: finding(
     ["note"],
-    "A container runs again, or has completed, after [an earlier run failed](failed-operations.md#the-last-exit).",
+    "A container runs again, or has completed, after [an earlier run failed](../troubleshooting.md#what-mockube-can-see).",
   ),
   LivenessProbeFails: finding(
     ["error", "warning"],
@@ -124,7 +124,7 @@ export const FINDINGS = {
   StuckRun: finding(["warning"], "A failure keeps an earlier Job of a CronJob from finishing."),
   ReportsFailure: finding(
     ["warning", "note"],
-    "An object of any kind has [an error in its status](check.md#signs-of-trouble). It is a note for a `Ready=False`, `NotReady=True` or `Stalled=True` that no controller of mockube wrote, for the reasons `NotSimulated` and `FailedDiscoveryCheck`, for failed pods or a single Job that have been replaced, for Jobs whose CronJob has succeeded since, and for a file system that waits to be expanded.",
+    "An object of any kind has [an error in its status](../check.md#signs-of-trouble). It is a note for a `Ready=False`, `NotReady=True` or `Stalled=True` that no controller of mockube wrote, for the reasons `NotSimulated` and `FailedDiscoveryCheck`, for failed pods or a single Job that have been replaced, for Jobs whose CronJob has succeeded since, and for a file system that waits to be expanded.",
   ),
   UnknownCondition: finding(
     ["note"],
@@ -132,17 +132,17 @@ export const FINDINGS = {
   ),
   WarningEvent: finding(
     ["warning", "note"],
-    "No other finding explains [a Warning Event](check.md#signs-of-trouble). It is a warning if the trouble continues or repeats.",
+    "No other finding explains [a Warning Event](../check.md#signs-of-trouble). It is a warning if the trouble continues or repeats.",
   ),
   DeletionHeldUp: finding(
     ["warning", "note"],
     "A deleted claim or volume is still in use, a deletion waits for a pod on a lost node, or another deletion is 30 seconds overdue. Before that, a finalizer that mockube does not know is a note.",
   ),
-  InjectedFault: finding(["note"], "[A fault](faults.md) is active."),
+  InjectedFault: finding(["note"], "[A fault](../faults.md) is active."),
   UnboundClaim: finding(["error"], "A claim cannot bind."),
   FullClaim: finding(
     ["warning"],
-    "A claim's volume [enforces its size](volumes.md#size-limits), and has no room left.",
+    "A claim's volume [enforces its size](../volumes.md#full-volumes), and has no room left.",
   ),
   SharedVolume: finding(
     ["warning"],
@@ -170,7 +170,7 @@ export const FINDINGS = {
   ),
   UnknownServiceName: finding(
     ["warning", "note"],
-    "A [name that ends in `.svc`](check.md#service-names) can never resolve.",
+    "A [name that ends in `.svc`](../check.md#references) can never resolve.",
   ),
   AliasForAddress: finding(
     ["warning"],
@@ -196,25 +196,25 @@ export const FINDINGS = {
   ),
   InvalidAnnotation: finding(
     ["warning"],
-    "A [simulation annotation](annotations.md) has no effect, because of its key, its value or its place.",
+    "A [simulation annotation](../pods.md#annotations) has no effect, because of its key, its value or its place.",
   ),
   StaleSecret: finding(
     ["warning", "note"],
-    "A password or other Secret value has changed, but a running container still has the old value in its environment, or [data was initialized with it](check.md#changed-passwords).",
+    "A password or other Secret value has changed, but a running container still has the old value in its environment, or [data was initialized with it](../check.md#changed-passwords).",
   ),
   Refused: finding(
     ["warning", "note"],
-    "A container is ready, but a connection, login, database driver or command, API request, save or replication has failed [often enough](failed-operations.md#failures-in-a-ready-container), which for most is two or three times. Or the proxy of an Ingress or HTTPRoute keeps failing to connect. It is a note if a Job or pod has completed, and no success followed the failure, or if a NetworkPolicy drops DNS queries.",
+    "A container is ready, but a connection, login, database driver or command, API request, save or replication has failed [often enough](../troubleshooting.md#what-mockube-can-see), which for most is two or three times. Or the proxy of an Ingress or HTTPRoute keeps failing to connect. It is a note if a Job or pod has completed, and no success followed the failure, or if a NetworkPolicy drops DNS queries.",
   ),
   DamagedAddon: finding(
     ["warning", "note"],
     "`kube-dns`, or the CoreDNS or kube-proxy of `kind-full`, is missing or changed, so on a real cluster the running pods would lack DNS or Services. It is a note if another DaemonSet may have replaced kube-proxy.",
   ),
   InvalidCorefile: finding(["warning"], "DNS has rejected the Corefile in ConfigMap `kube-system/coredns`."),
-  WriteLoop: finding(["warning"], "A client [keeps changing a field](testing.md#write-loops)."),
+  WriteLoop: finding(["warning"], "A client [keeps changing a field](../testing.md#write-loops)."),
   DanglingReference: finding(
     ["error", "warning", "note"],
-    "A [field names](check.md#references) an object, key, file, port or listener that does not exist, or lacks a ReferenceGrant. It is an error if no run of a CronJob can start. It is a warning for a key that pods require, and for a port or listener, unless a NetworkPolicy also opens other ports. It is a warning too if a Gateway's or route's condition confirms it, or if there is a near miss: a typo, a prefix, or the same name in another namespace or kind. Also a warning for a `$(NAME)` in `env` that is defined further down, and for the Service of a webhook with `failurePolicy: Fail`.",
+    "A [field names](../check.md#references) an object, key, file, port or listener that does not exist, or lacks a ReferenceGrant. It is an error if no run of a CronJob can start. It is a warning for a key that pods require, and for a port or listener, unless a NetworkPolicy also opens other ports. It is a warning too if a Gateway's or route's condition confirms it, or if there is a near miss: a typo, a prefix, or the same name in another namespace or kind. Also a warning for a `$(NAME)` in `env` that is defined further down, and for the Service of a webhook with `failurePolicy: Fail`.",
   ),
   UnmatchedSelector: finding(
     ["warning", "note"],
@@ -272,7 +272,7 @@ export const FINDINGS = {
       "A real container can put more than 64 MiB in `/dev/shm`.",
       "A `stopSignal` has no effect, or one that mockube cannot be sure of.",
       "A container keeps running, although the timeout ended before `--min-uptime`.",
-      "A long advance of the clock has not [skipped rounds](clock.md#loops-in-pods) of a pod's work.",
+      "A long advance of the clock has not [skipped rounds](../clock.md#loops-in-pods) of a pod's work.",
       "A program that mockube has [stopped waiting for](../clock.md#endless-programs) has done its work in time.",
     ]),
   ),
@@ -282,19 +282,19 @@ export const FINDINGS = {
   ),
   UnsupportedByGateway: finding(
     ["note"],
-    "A Gateway of mockube needs `--gateway-api`. With that flag, an object needs a class, kind, protocol or filter that [mockube does not serve](networking.md#what-gateways-support).",
+    "A Gateway of mockube needs `--gateway-api`. With that flag, an object needs a class, kind, protocol or filter that [mockube does not serve](../networking.md#what-gateways-support).",
   ),
   RealProgram: finding(
     ["note"],
-    "A container runs its [real image](../what-runs.md#a-real-image), or a [local program](local-programs.md#map-an-image) in its place.",
+    "A container runs its [real image](../real-images.md), or a [local program](../local-programs.md#map-an-image) in its place.",
   ),
   InvalidSysctl: finding(
     ["warning"],
-    "A [privileged container](real-images.md#kernel-settings) on the node has written a value that a kernel would refuse.",
+    "A [privileged container](../real-images.md#kernel-settings) on the node has written a value that a kernel would refuse.",
   ),
   UnfinishedSetup: finding(
     ["warning"],
-    "[A server of your machine](local-programs.md#a-server-of-your-machine) runs on data whose first start was killed or has failed.",
+    "[A server of your machine](../local-programs.md#a-server-of-your-machine) runs on data whose first start was killed or has failed.",
   ),
   UnusedMapping: finding(["note"], "An image is mapped to a local program, but no container has started with it."),
   UnusedRealImage: finding(["note"], "A name in `--real-images` has matched no container since the cluster started."),

@@ -12,11 +12,11 @@ export const REAL_PROCESS_WAIT_MS = {
   execStart: 10_000,
   /** The limit for that timeout and `execStart` together. */
   longestExecStart: 120_000,
-  /** Connections, exec and attach wait this long for a real process to resume. docs/reference/programs.md states it. */
+  /** Connections, exec and attach wait this long for a real process to resume. docs/local-programs.md#forks-and-stops states it. */
   resume: 60_000,
   /** A client that only looks at the pods waits this long for that. It then sees why they are not back. */
   status: 10_000,
-  /** A copy or a graceful stop waits this long for a first start. docs/reference/programs.md states this limit. */
+  /** A copy or a graceful stop waits this long for a first start. docs/local-programs.md#forks-and-stops states this limit. */
   firstStart: 30_000,
   /** That wait ends once a process without a port has been idle for this long. Entry points often sleep for a second. */
   idle: 1700,

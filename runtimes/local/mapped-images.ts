@@ -24,7 +24,7 @@ import { planServerFolders } from "./server-volumes.js";
 import { SharedProcess } from "./shared-process.js";
 import { checkSharedClaims, sharingWorkload } from "./sharing.js";
 
-/** Keeps a mistyped replica count from exhausting the machine. docs/reference/programs.md states this limit. */
+/** Keeps a mistyped replica count from exhausting the machine. docs/local-programs.md#forks-and-stops states this limit. */
 const MAX_PROCESSES = 50;
 /** The user may have suspended a `mockube run`, which then answers nothing. */
 const REFRESH_TIMEOUT_MS = 2000;

@@ -19,7 +19,7 @@ import type { PodmanStore } from "./store.js";
 import { checkSupport, listIgnoredFields } from "./support.js";
 import { StoredSysctls } from "./sysctls.js";
 
-/** Keeps a mistyped replica count from exhausting the machine. docs/reference/programs.md states this limit. */
+/** Keeps a mistyped replica count from exhausting the machine. docs/local-programs.md#forks-and-stops states this limit. */
 const MAX_CONTAINERS = 50;
 /** How long a stop waits for killed containers, before it ends their sandboxes. */
 const KILL_TIMEOUT_MS = 10_000;

@@ -11,7 +11,7 @@ import type { CompletedInit, RealContainerRequest } from "../../kubelet/pod/real
 import type { RuntimeContext } from "./context.js";
 import REPLACE_FOLDER from "./replace-folder.sh" with { type: "text" };
 
-/** How long a repeated init container may run. docs/reference/real-images.md states this limit. */
+/** How long a repeated init container may run. docs/real-images.md states this limit. */
 const REPEAT_LIMIT_MS = 60_000;
 const MAX_QUOTED_OUTPUT = 300;
 

@@ -13,7 +13,7 @@ import type { PlannedMount } from "../common/description.js";
 import { createFiles } from "../common/files.js";
 import type { ClusterServices } from "./context.js";
 
-/** The settings that a privileged container may write. docs/reference/real-images.md lists them. */
+/** The settings that a privileged container may write. docs/real-images.md lists them. */
 const NAMES = [
   "fs.aio-max-nr",
   "fs.file-max",

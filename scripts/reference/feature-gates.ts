@@ -16,7 +16,7 @@ export function renderFeatureGates(): string {
 
 # Feature gates
 
-[\`--feature-gates\`](versions.md#switch-feature-gates) can switch these gates. The table shows each version's
+[\`--feature-gates\`](../clusters.md#switch-feature-gates) can switch these gates. The table shows each version's
 default. A gate cannot be switched in a version that has locked it or does not have it (–).
 
 ${[row(header), row(header.map(() => "---")), ...rows].join("\n")}

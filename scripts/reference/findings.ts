@@ -13,7 +13,7 @@ export function renderFindings(): string {
 
 <!-- Generated from diagnosis/findings/codes.ts by \`npm run docs:reference\`. -->
 
-These are the codes that [\`mockube check\`](../helm.md#read-the-report) and \`mockube why\` report.
+These are the codes that [\`mockube check\`](../check.md#read-the-report) and \`mockube why\` report.
 
 | Code | Severity | Meaning |
 | --- | --- | --- |
@@ -21,7 +21,7 @@ ${rows.join("\n")}
 
 ## Harmless signs
 
-These [signs of trouble](check.md#signs-of-trouble) are not reported.
+These [signs of trouble](../check.md#signs-of-trouble) are not reported.
 
 | Kind | Event or condition | Why it is harmless |
 | --- | --- | --- |

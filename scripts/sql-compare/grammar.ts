@@ -110,7 +110,7 @@ export const FAMILIES = {
     edges: "'A0000000-0000-4000-8000-000000000001' ; 'a0000000000040008000000000000001'",
     forms: "",
   },
-  // These are spelled as the servers print them: docs/reference/databases.md says that JSON is not normalized.
+  // These are spelled as the servers print them: docs/databases.md says that JSON is not normalized.
   json: {
     types: "JSON ; pg:JSONB",
     mysqlCasts: "CHAR",
@@ -136,5 +136,5 @@ export const FORMS_OF_ALL_FAMILIES = `coalesce({self}, {self}) ; coalesce({self}
 /** Lengths and positions, which are small so that `repeat` stays within the servers' limits. */
 export const COUNTS = "0 ; 1 ; 2 ; 3 ; -1 ; -9 ; 1.5 ; '2' ; NULL";
 
-/** Accented letters are never compared or sorted, because docs/reference/databases.md lists that as a difference. */
+/** Accented letters are never compared or sorted, because docs/databases.md lists that as a difference. */
 export const ACCENTED_TEXTS = ["'Café'", "'straße'", "'ΟΔΟΣ'", "'İı'", "'a😀b'"];

@@ -70,5 +70,5 @@ export class FileQuota {
   }
 }
 
-/** The limits for the files that one container hands over. docs/reference/pods.md states them. */
+/** The limits for the files that one container hands over. docs/pods.md states them. */
 export const CARRIED_FILE_LIMITS = { paths: 10_000, bytes: 64 * 1024 * 1024 } as const;

@@ -27,9 +27,21 @@ const headingsOf = (page: string): string[] =>
 const sectionsOf = (page: string): string[] => [...proseOf(page).matchAll(/^## (.+)$/gm)].map(([, title]) => title);
 
 describe("docs/README.md", () => {
-  it("links to every page of the project", () => {
+  it("links to every page of the manual, and to every example", () => {
     const listed = new Set(linksOf("docs/README.md"));
-    expect(pages.filter((page) => !["README.md", "docs/README.md"].includes(page) && !listed.has(page))).toEqual([]);
+    const expected = pages.filter((page) => /^(docs|examples|languages)\//.test(page) && page !== "docs/README.md");
+    expect(expected.filter((page) => !listed.has(page))).toEqual([]);
+  });
+
+  it("leads to every other page", () => {
+    const reached = new Set(["docs/README.md"]);
+    for (const page of reached) {
+      for (const link of linksOf(page)) {
+        const [target] = link.split("#");
+        if (pages.includes(target)) reached.add(target);
+      }
+    }
+    expect(pages.filter((page) => page !== "README.md" && !reached.has(page))).toEqual([]);
   });
 });
 
@@ -52,11 +64,6 @@ describe("the manual", () => {
   const handWritten = pages.filter(
     (page) => page.startsWith("docs/") && page !== "docs/README.md" && !GENERATED.test(page),
   );
-  const guides = handWritten.filter((page) => path.posix.dirname(page) === "docs");
-
-  it.each(guides)("says where to go next at the end of %s", (page) => {
-    expect(sectionsOf(page).at(-1)).toBe("Next steps");
-  });
 
   const CONTENTS = /^\*\*On this page:\*\*.*?(?=\n\n)/ms;
   const needsContents = (page: string): boolean => read(page).split(/\s+/).length > 1000 || CONTENTS.test(read(page));

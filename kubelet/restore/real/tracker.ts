@@ -23,7 +23,7 @@ import {
 } from "./order.js";
 import { readPrerequisites, writePrerequisites } from "./prerequisites-file.js";
 
-/** How long others wait for a pod, from the end of its own wait. docs/reference/real-images.md states it. */
+/** How long others wait for a pod, from the end of its own wait. docs/real-images.md states it. */
 const RETURN_LIMIT_MS = 60_000;
 const POLL_MS = 50;
 /** A shorter wait gets no Event. */

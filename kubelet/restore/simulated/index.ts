@@ -26,7 +26,7 @@ import {
 import type { ServingContainer, ServingPod, ServingRecord } from "./serving.js";
 import { skipSleep } from "./skipped-time.js";
 
-/** How much more sleep a pod may skip than it needed for its start in the origin. docs/reference/pods.md states it. */
+/** How much more sleep a pod may skip than it needed for its start in the origin. docs/pods.md states it. */
 const EXTRA_SLEEP_MS = 300_000;
 /** What a round takes from the budget of tasks, so that a loop of very short sleeps ends too. */
 const TASKS_PER_ROUND = 10;

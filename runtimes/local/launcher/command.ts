@@ -1,4 +1,4 @@
-/** Combines the command of an image mapping with a container's `command` and `args`. docs/reference/local-programs.md has the rules. Pure. */
+/** Combines the command of an image mapping with a container's `command` and `args`. docs/local-programs.md has the rules. Pure. */
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
 import type { RunContainer } from "../messages.js";

@@ -13,7 +13,7 @@ interface Interpreter {
   readonly project?: RegExp;
 }
 
-/** The interpreters that mockube recognises. docs/reference/local-programs.md lists them. */
+/** The interpreters that mockube recognises. docs/local-programs.md lists them. */
 const INTERPRETERS: readonly Interpreter[] = [
   {
     name: /^(node|nodejs|bun|deno|tsx|ts-node)$/,

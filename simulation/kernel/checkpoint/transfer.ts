@@ -2,7 +2,7 @@
 import type { ByteSource, Descriptor } from "../streams/descriptor.js";
 import type { SavedTransfer } from "./saved-process.js";
 
-/** docs/reference/pods.md states it. */
+/** docs/pods.md states it. */
 const MAX_REPEATED_INPUT_BYTES = 64 * 1024;
 
 export class CommandTransfer {

@@ -46,7 +46,7 @@ describe("everyday statements", () => {
     expect.soft(await runAs("postgres", "ALTER USER bob SUPERUSER")).toBe("ALTER ROLE");
   });
 
-  // docs/reference/databases.md lists how these outputs differ from those of the real servers
+  // docs/databases.md lists how these outputs differ from those of the real servers
   it.each([
     ["mysql", "mariadb:10.11", "mariadb -psecret --table --force"],
     ["postgres", "postgres:15", "psql -U postgres"],
