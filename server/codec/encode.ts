@@ -66,14 +66,12 @@ export function withTypeMeta(bytes: Buffer, apiVersion: string, kind: string): B
   return result;
 }
 
-/** The bytes around and between the items of a list. */
+/** The bytes around the items of a list. */
 export interface ListFrame {
   readonly head: Buffer;
-  readonly separator: Buffer;
   readonly tail: Buffer;
 }
 
-const COMMA = Buffer.from(",");
 const END = Buffer.from("]}\n");
 
 /**
@@ -85,13 +83,11 @@ export const listFrame = (apiVersion: string, listKind: string, metadata: object
     typeMetaPrefix(apiVersion, listKind),
     Buffer.from(`,"metadata":${stringify(metadata)},"items":[`),
   ]),
-  separator: COMMA,
   tail: END,
 });
 
 /** Like `listFrame`, for a custom kind's list: its keys are sorted, and no field is omitted. */
 export const mapListFrame = (apiVersion: string, listKind: string, metadata: object): ListFrame => ({
   head: Buffer.from(`{"apiVersion":${stringify(apiVersion)},"items":[`),
-  separator: COMMA,
   tail: Buffer.from(`],"kind":${stringify(listKind)},"metadata":${stringify({ continue: "", ...metadata })}}\n`),
 });

@@ -1,4 +1,6 @@
+import { prioritizeHandshakes, waitForHandshakes } from "../transport/handshake-priority.js";
 import { type IncomingMessage, METHODS as NODE_METHODS } from "node:http";
+import type { Server as TlsServer } from "node:tls";
 import Fastify, {
   type FastifyInstance,
   type FastifyReply,
@@ -153,6 +155,7 @@ export function createApp(options: AppOptions): FastifyInstance & { closeStreams
   if (tls) {
     trackClientCertificates(app.server, tls);
     superviseHandshakes(app.server);
+    prioritizeHandshakes(app.server as unknown as TlsServer);
   }
   routeUpgrades(app.server, app.routing);
   return Object.assign(app, { closeStreams: context.closeStreams });
@@ -187,8 +190,10 @@ export function createRoutes(
     ...serverOptions,
   };
 
-  // Serve HTTP/1.1 only, even though HTTP/2 would make watches cheaper. Node's HTTP/2 closes the whole connection, with
-  // all its watches, if a header or URL exceeds 64 KB. kube-apiserver accepts up to 1 MB.
+  // Serve HTTP/1.1 only. Even without Node's compatibility layer, HTTP/2 took 18 to 40 % more CPU time for a client-go
+  // program's single requests: 0.35 instead of 0.27 ms for a get, and 1.42 instead of 1.12 ms for a patch. A bare server
+  // pays the same 0.05 to 0.09 ms, so the cost is in Node's streams. HTTP/2 would open 50 watches six times as fast, but
+  // Node also closes the whole connection, with all its watches, if a header or URL exceeds 64 KB.
   const app = Fastify(settings) as FastifyInstance;
   app.decorateRequest("audit", undefined);
   app.decorateRequest("flowControl", undefined);
@@ -215,6 +220,13 @@ async function handleRequest(
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<FastifyReply> {
+  const handshakes = waitForHandshakes(request.raw.socket);
+  if (handshakes) {
+    await handshakes;
+    // A watch would never notice that its client had already left.
+    if (request.raw.socket.destroyed) return reply.hijack();
+  }
+
   const id = auditId(request);
   reply.header("audit-id", id).header("cache-control", "no-cache, private");
   const { audit } = context.options;

@@ -1,19 +1,18 @@
-import { Readable } from "node:stream";
+import { jsonListEncoding, listMetadataOf, metadataOf, protobufListEncoding } from "./list-encodings.js";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import type { Kind } from "../../api/kinds/kind.js";
 import { quote } from "../../api/machinery/field.js";
 import { memoize } from "../../api/machinery/memoize.js";
 import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
-import type { KeyValue } from "../../storage/store.js";
-import { indentJson, listFrame, mapListFrame, stringify, withTypeMeta } from "../codec/encode.js";
+import { indentJson, stringify, withTypeMeta } from "../codec/encode.js";
 import { loadOnce } from "../codec/lazy.js";
 import { forEachYielding } from "../cooperative-tasks.js";
 import { ApiError, badRequest, bareInternalError, notAcceptable, type Status } from "../errors.js";
 import { decodeEntry } from "../objects/entries.js";
 import type { ListPage } from "../pipeline/contracts/responses.js";
 import type { VerbResponse } from "../pipeline/contracts/types.js";
-import { acceptsGzip, GZIP_THRESHOLD, gzipBody, gzipLevel } from "./compress.js";
-import { exceedsSize, joinList, type ListParts, streamList } from "./list-output.js";
+import { acceptsGzip, compress, GZIP_THRESHOLD } from "./compress.js";
+import { encodeListBody, joinList } from "./list-output.js";
 import type { NegotiatedMediaType } from "./negotiate.js";
 import { getProtobufEncoder, type ProtobufResponseEncoder } from "./protobuf.js";
 import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
@@ -87,25 +86,19 @@ async function send(
   );
 }
 
-/** Sends a large body, gzipped if the client accepts that. Source: responsewriters deferredResponseWriter. */
-function sendLarge(reply: FastifyReply, body: Readable): void {
-  const { headers, raw } = reply.request;
-  if (!acceptsGzip(headers["accept-encoding"])) {
-    reply.send(body);
+const markGzipped = (reply: FastifyReply): FastifyReply =>
+  reply.header("content-encoding", "gzip").header("vary", "Accept-Encoding");
+
+/**
+ * Sends a body, gzipping it if it is large and the client accepts gzip. Source: responsewriters deferredResponseWriter.
+ */
+async function sendBytes(reply: FastifyReply, bytes: Buffer): Promise<void> {
+  if (bytes.length <= GZIP_THRESHOLD || !acceptsGzip(reply.request.headers["accept-encoding"])) {
+    reply.send(bytes);
     return;
   }
-  reply.header("content-encoding", "gzip").header("vary", "Accept-Encoding");
-  reply.send(gzipBody(body, gzipLevel(raw)));
-}
-
-function sendBytes(reply: FastifyReply, bytes: Buffer): void {
-  if (bytes.length > GZIP_THRESHOLD) sendLarge(reply, Readable.from([bytes]));
-  else reply.send(bytes);
-}
-
-function sendList(reply: FastifyReply, list: ListParts): void {
-  if (exceedsSize(list, GZIP_THRESHOLD)) sendLarge(reply, streamList(list));
-  else reply.send(joinList(list));
+  const compressed = await compress(bytes);
+  markGzipped(reply).send(compressed);
 }
 
 /** Wraps an object that has apiVersion and kind as a response body. */
@@ -182,49 +175,10 @@ function notAcceptableText(message: string): ApiError {
   return new ApiError({ ...error.status, message });
 }
 
-const listMetadataOf = (page: ListPage) => ({
-  ...(page.resourceVersion ? { resourceVersion: page.resourceVersion } : {}),
-  ...(page.continue ? { continue: page.continue } : {}),
-  ...(page.remainingItemCount !== undefined ? { remainingItemCount: page.remainingItemCount } : {}),
-  ...(page.shardSelector ? { shardInfo: { selector: page.shardSelector } } : {}),
-});
-
-const metadataOf = (entry: KeyValue, kind: Kind, version = "v1"): object =>
-  toPartialObjectMetadata(kind, decodeEntry(entry, kind), version);
-
-function encodeJsonList(page: ListPage, isMetadataOnly: boolean): ListParts {
-  const { kind, entries } = page;
-  const metadata = listMetadataOf(page);
-  if (isMetadataOnly) {
-    const frame = listFrame("meta.k8s.io/v1", "PartialObjectMetadataList", metadata);
-    return { ...frame, entries, encodeItem: (entry) => Buffer.from(stringify(metadataOf(entry, kind))) };
-  }
-  const apiVersion = apiVersionOf(kind);
-  const listKind = kind.listKind ?? `${kind.kind}List`;
-  const frame = kind.schema.builtIn
-    ? listFrame(apiVersion, listKind, metadata)
-    : mapListFrame(apiVersion, listKind, withSortedKeys(metadata));
-  return { ...frame, entries, encodeItem: (entry) => entry.bytes };
-}
-
-async function encodeProtobufList(
-  encoder: ProtobufResponseEncoder,
-  page: ListPage,
-  isMetadataOnly: boolean,
-): Promise<ListParts> {
-  const { kind, entries } = page;
-  const type = isMetadataOnly
-    ? encoder.metadataListType((entry) => metadataOf(entry, kind))
-    : encoder.objectListType(kind, decodeEntry);
-  // The list begins with its length, so all items are encoded first. They are cached.
-  await forEachYielding(entries, type.encodeEntry);
-  return encoder.encodeList(type, listMetadataOf(page), entries);
-}
-
 /** Sends a list of whole objects, or of their metadata. */
 async function sendItems(reply: FastifyReply, page: ListPage, accepted: NegotiatedMediaType): Promise<void> {
   const isMetadataOnly = accepted.as === "PartialObjectMetadataList";
-  const json = (): Buffer => joinList(encodeJsonList(page, isMetadataOnly)).subarray(0, -NEWLINE.length);
+  const json = (): Buffer => joinList(jsonListEncoding(page, isMetadataOnly), page.entries).subarray(0, -NEWLINE.length);
   const needsReformatting =
     accepted.mediaType === "application/yaml" ||
     (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request)));
@@ -232,10 +186,14 @@ async function sendItems(reply: FastifyReply, page: ListPage, accepted: Negotiat
 
   reply.request.audit?.logResponseObject(undefined, () => json().toString("utf8"));
   const protobufEncoder = await getProtobufEncoder(accepted.mediaType);
-  const list = protobufEncoder
-    ? await encodeProtobufList(protobufEncoder, page, isMetadataOnly)
-    : encodeJsonList(page, isMetadataOnly);
-  sendList(reply.code(200).header("content-type", accepted.mediaType + (accepted.parameters ?? "")), list);
+  const encoding = protobufEncoder
+    ? protobufListEncoding(protobufEncoder, page, isMetadataOnly)
+    : jsonListEncoding(page, isMetadataOnly);
+  const mayCompress = acceptsGzip(reply.request.headers["accept-encoding"]);
+  const { body, isCompressed } = await encodeListBody(encoding, page.entries, mayCompress);
+  if (isCompressed) markGzipped(reply);
+  reply.code(200).header("content-type", accepted.mediaType + (accepted.parameters ?? ""));
+  reply.send(body);
 }
 
 /** Sends one page of a list, as full objects, a Table or a PartialObjectMetadataList. */

@@ -3,6 +3,7 @@
  * clusters share one TLS context and one set of HTTP routes, because creating a TLS context takes longer than the fork
  * itself.
  */
+import { prioritizeHandshakes } from "../transport/handshake-priority.js";
 import { createServer, type IncomingMessage, type RequestListener, type Server } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
@@ -61,6 +62,7 @@ function cacheSecureContext(options: TlsOptions): () => SecureContext {
 export function createTlsTerminator(options: TlsOptions): TlsTerminator {
   const tlsServer = createTlsServer(tlsSettings(options));
   trackClientCertificates(tlsServer, options);
+  prioritizeHandshakes(tlsServer);
   const getSecureContext = cacheSecureContext(options);
 
   const serversByAddress = new Map<string, { readonly server: Server; readonly socket: Socket }>();

@@ -4,7 +4,6 @@ import type { ServerResponse } from "node:http";
 import { gzipSync } from "node:zlib";
 import { loadOnce } from "../codec/lazy.js";
 import type { UpgradeConnection } from "../transport/upgrade.js";
-import { gzipLevel } from "./compress.js";
 
 export interface WatchOutput {
   /** Tells the client that the watch has begun, and which media type the events will have. */
@@ -48,7 +47,6 @@ export function bodyOutput(response: ServerResponse): WatchOutput {
 export function gzipBodyOutput(response: ServerResponse): WatchOutput {
   const output = bodyOutput(response);
   const { begin, send } = output;
-  const level = gzipLevel(response.req);
   output.begin = (mediaType) => {
     response.setHeader("content-encoding", "gzip").setHeader("vary", "Accept-Encoding");
     begin(mediaType);
@@ -56,7 +54,7 @@ export function gzipBodyOutput(response: ServerResponse): WatchOutput {
   // Follow each batch with an empty gzip member. Go's gzip reader holds back the end of a member until it has read the
   // next member's header.
   const emptyMember = gzipSync("");
-  output.send = (events, onSent) => send([gzipSync(Buffer.concat(events), { level }), emptyMember], onSent);
+  output.send = (events, onSent) => send([gzipSync(Buffer.concat(events), { level: 1 }), emptyMember], onSent);
   return output;
 }
 

@@ -29,12 +29,11 @@ function shareItems(list: unknown[], neighbour: readonly unknown[]): boolean {
  */
 function shareMembers(object: SharedMembers, neighbour: SharedMembers): boolean {
   const isMutable = !Object.isFrozen(object);
-  const keys = Object.keys(object);
   const neighbourKeys = Object.keys(neighbour);
-  let isEqual = keys.length === neighbourKeys.length;
-  for (let i = 0; i < keys.length; i++) {
-    const key = keys[i];
-    if (key !== neighbourKeys[i]) {
+  let isEqual = true;
+  let keyCount = 0;
+  for (const key in object) {
+    if (key !== neighbourKeys[keyCount++]) {
       isEqual = false;
       if (!Object.hasOwn(neighbour, key)) continue;
     }
@@ -42,5 +41,5 @@ function shareMembers(object: SharedMembers, neighbour: SharedMembers): boolean 
     if (!shareEqualSubtrees(object[key], neighbour[key])) isEqual = false;
     else if (isMutable) object[key] = neighbour[key];
   }
-  return isEqual;
+  return isEqual && keyCount === neighbourKeys.length;
 }

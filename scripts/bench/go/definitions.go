@@ -71,14 +71,20 @@ func definitions(r *Run) {
 		for i := range definitionCount {
 			send(api.Post().AbsPath(definitionsPath).SetHeader("Content-Type", "application/json").Body(largeDefinition(group, i)))
 		}
-		check(wait.PollUntilContextTimeout(r, 10*time.Millisecond, watchLimit, true, func(context.Context) (bool, error) {
+		poll(r, func() bool {
 			list, _ := api.Get().AbsPath("/apis", group, "v1").DoRaw(r)
-			return bytes.Count(list, []byte(`"singularName"`)) == definitionCount, nil
-		}))
+			return bytes.Count(list, []byte(`"singularName"`)) == definitionCount
+		})
 	})
-	// kube-apiserver builds the documents in the background, which the request should not have to share a processor with.
-	r.Pids.awaitIdle()
 	r.duration("openapi", 1, func() {
-		expectCount("links to the new group", bytes.Count(index(), []byte("/openapi/v3/apis/"+group+"/v1")), 1)
+		poll(r, func() bool { return bytes.Contains(index(), []byte("/openapi/v3/apis/"+group+"/v1")) })
 	})
+	// kube-apiserver goes on building documents, which would disturb the next measurement.
+	r.Pids.awaitIdle()
+}
+
+func poll(r *Run, isDone func() bool) {
+	check(wait.PollUntilContextTimeout(r, 10*time.Millisecond, watchLimit, true, func(context.Context) (bool, error) {
+		return isDone(), nil
+	}))
 }

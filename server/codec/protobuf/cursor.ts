@@ -74,15 +74,24 @@ export class ProtobufCursor extends BinaryReader {
     return text;
   }
 
-  /** Reads a nested message by calling `read`, with `end` temporarily set to the end of that message. */
-  readNested<T>(read: () => T): T {
-    const outer = this.end;
+  /** Reads the length of a nested message, and makes it the current one. Pass the result to `leave` after reading it. */
+  enter(): number {
+    const outerEnd = this.end;
     const length = this.length();
-    const end = this.pos + length;
-    this.end = end;
+    this.end = this.pos + length;
+    return outerEnd;
+  }
+
+  leave(outerEnd: number): void {
+    if (this.pos > this.end) throw unexpectedEofError();
+    this.end = outerEnd;
+  }
+
+  /** Calls `read` between `enter` and `leave`. Code that runs for every field avoids this, as a closure is allocated. */
+  readNested<T>(read: () => T): T {
+    const outerEnd = this.enter();
     const value = read();
-    if (this.pos > end) throw unexpectedEofError();
-    this.end = outer;
+    this.leave(outerEnd);
     return value;
   }
 }

@@ -128,7 +128,7 @@ function exactInt(value: bigint | string | number): number | bigint {
 
 const SPECIALS: SpecialReader = {
   readFields: readFields,
-  readMessage: (reader, struct, into) => reader.readNested(() => readStruct(reader, struct, into)),
+  readMessage: (reader, struct, into) => void readNestedMessage(reader, descriptorOf(struct), into),
 };
 
 const getWireType = (type: TypeRef): WireType =>
@@ -142,35 +142,39 @@ function readValue(reader: ProtobufCursor, type: TypeRef, earlierValue: unknown)
   switch (type.k) {
     case "scalar":
       return readScalar(reader, type.name);
-    case "struct": {
-      const target = (earlierValue ?? {}) as DecodedFields;
-      reader.readNested(() => readStruct(reader, type.name, target));
-      return target;
+    case "struct":
+      return readNestedMessage(reader, descriptorOf(type.name), (earlierValue ?? {}) as DecodedFields);
+    case "special": {
+      const outerEnd = reader.enter();
+      const value = readSpecial(type.name, reader, SPECIALS);
+      reader.leave(outerEnd);
+      return value;
     }
-    case "special":
-      return reader.readNested(() => readSpecial(type.name, reader, SPECIALS));
-    case "list": {
-      // A named slice type is a nested message with its items in field 1.
-      const items = (earlierValue ?? []) as unknown[];
-      reader.readNested(() =>
-        readFields(reader, "Items", (fieldNumber, expectWireType) => {
-          if (fieldNumber !== 1) return false;
-          expectWireType(getWireType(type.of), "Items");
-          items.push(readValue(reader, type.of, undefined));
-          return true;
-        }),
-      );
-      return items;
-    }
+    case "list":
+      return readNamedSlice(reader, type.of, (earlierValue ?? []) as unknown[]);
     case "map":
       throw new Error("maps stand in fields only");
   }
+}
+
+/** A named slice type is a nested message with its items in field 1. */
+function readNamedSlice(reader: ProtobufCursor, itemType: TypeRef, items: unknown[]): unknown[] {
+  const outerEnd = reader.enter();
+  readFields(reader, "Items", (fieldNumber, expectWireType) => {
+    if (fieldNumber !== 1) return false;
+    expectWireType(getWireType(itemType), "Items");
+    items.push(readValue(reader, itemType, undefined));
+    return true;
+  });
+  reader.leave(outerEnd);
+  return items;
 }
 
 /** Reads a map entry into `target`. Field 1 is the key, and field 2 the value. */
 function readMapEntry(reader: ProtobufCursor, valueType: TypeRef, target: DecodedFields): void {
   let key = "";
   let value: unknown;
+  const outerEnd = reader.enter();
   // Wire types in map entries are not checked.
   while (reader.pos < reader.end) {
     const { fieldNumber, start } = readTag(reader);
@@ -178,6 +182,7 @@ function readMapEntry(reader: ProtobufCursor, valueType: TypeRef, target: Decode
     else if (fieldNumber === 2) value = readValue(reader, valueType, value);
     else skipField(reader, start);
   }
+  reader.leave(outerEnd);
   setOwnProperty(target, key, value === undefined ? zeroValue(valueType) : value);
 }
 
@@ -212,11 +217,14 @@ function readMessage(reader: ProtobufCursor, message: ProtobufMessage, decoded: 
 const wrongWireTypeError = (wireType: number, field: string): DecodeError =>
   new DecodeError(`proto: wrong wireType = ${wireType} for field ${field}`);
 
+/** An empty byte slice differs from a missing one, and so may the zero of a special type. */
+const isPlainScalar = (type: TypeRef): boolean => type.k === "scalar" && type.name !== "bytes";
+
 function readField(reader: ProtobufCursor, field: MessageField, wireType: number, decoded: DecodedFields): void {
   // An inlined struct is a nested message in protobuf, but its fields belong to the parent in JSON.
   if ("message" in field) {
     if (wireType !== WireType.LengthDelimited) throw wrongWireTypeError(wireType, field.goName);
-    reader.readNested(() => readMessage(reader, field.message, decoded));
+    readNestedMessage(reader, field.message, decoded);
     return;
   }
 
@@ -224,7 +232,7 @@ function readField(reader: ProtobufCursor, field: MessageField, wireType: number
   if (type.k === "map") {
     if (wireType !== WireType.LengthDelimited) throw wrongWireTypeError(wireType, field.goName);
     decoded[jsonName] ??= {};
-    reader.readNested(() => readMapEntry(reader, type.of, decoded[jsonName] as DecodedFields));
+    readMapEntry(reader, type.of, decoded[jsonName] as DecodedFields);
     return;
   }
 
@@ -235,21 +243,32 @@ function readField(reader: ProtobufCursor, field: MessageField, wireType: number
     if (wireType === expected) items.push(readValue(reader, type.of, undefined));
     else if (wireType === WireType.LengthDelimited && type.of.k === "scalar") {
       // A packed list: several scalars in one length-delimited field.
-      reader.readNested(() => {
-        while (reader.pos < reader.end) items.push(readValue(reader, type.of, undefined));
-      });
+      const outerEnd = reader.enter();
+      while (reader.pos < reader.end) items.push(readValue(reader, type.of, undefined));
+      reader.leave(outerEnd);
     } else throw wrongWireTypeError(wireType, field.goName);
     return;
   }
 
   if (wireType !== getWireType(type)) throw wrongWireTypeError(wireType, field.goName);
-  decoded[jsonName] = readValue(reader, type, decoded[jsonName]);
+  const earlierValue = decoded[jsonName];
+  const value = readValue(reader, type, earlierValue);
+  // Go sends every field that is no pointer, so most are zero. Leaving them out gives the same canonical object.
+  const isZero = !field.pointer && (value === "" || value === 0 || value === false) && isPlainScalar(type);
+  if (!isZero || earlierValue !== undefined) decoded[jsonName] = value;
 }
 
-function readStruct(reader: ProtobufCursor, struct: string, target: DecodedFields): void {
+function readNestedMessage(reader: ProtobufCursor, message: ProtobufMessage, decoded: DecodedFields): DecodedFields {
+  const outerEnd = reader.enter();
+  readMessage(reader, message, decoded);
+  reader.leave(outerEnd);
+  return decoded;
+}
+
+function descriptorOf(struct: string): ProtobufMessage {
   const message = getMessageDescriptor(struct);
   if (!message) throw new Error(`no protobuf message of ${struct}`);
-  readMessage(reader, message, target);
+  return message;
 }
 
 /** Runs `read`, and replaces the errors of the protobuf library with Go's. */
@@ -270,6 +289,6 @@ export function withGoErrors<T>(read: () => T): T {
  */
 export function decodeMessage(struct: string, bytes: Buffer): DecodedFields {
   const decoded: DecodedFields = {};
-  withGoErrors(() => readStruct(new ProtobufCursor(bytes), struct, decoded));
+  withGoErrors(() => readMessage(new ProtobufCursor(bytes), descriptorOf(struct), decoded));
   return decoded;
 }

@@ -6,7 +6,7 @@ import { WireType } from "@bufbuild/protobuf/wire";
 import type { GoScalar, TypeRef } from "../../../api/kinds/schema/types.js";
 import { compareValues } from "../../../api/machinery/compare.js";
 import { getMessageDescriptor, type MessageField, type ProtobufMessage } from "./messages.js";
-import type { ProtobufSink } from "./sink.js";
+import { ProtobufSink } from "./sink.js";
 import { createSpecialEncoder, isAbsent } from "./specials.js";
 
 export type EncodedFields = Readonly<Record<string, unknown>>;
@@ -17,10 +17,11 @@ export type FieldWrite = (writer: ProtobufSink, values: EncodedFields) => void;
 
 const writers = new Map<string, Write>();
 
-const EMPTY_STRUCT: EncodedFields = Object.freeze({});
+/** Enough for most fields without a value. */
+const UNSET_FIELD_BYTES = 32;
 
 /** Returns the writer for a struct's content. */
-function structWriter(struct: string): Write {
+export function structWriter(struct: string): Write {
   let write = writers.get(struct);
   if (!write) {
     const message = getMessageDescriptor(struct);
@@ -37,82 +38,60 @@ function structWriter(struct: string): Write {
   return write;
 }
 
-function messageWriter(message: ProtobufMessage): Write {
-  const fields = message.fields.map(fieldWriter);
-  const optionalCount = message.fields.filter(isOptional).length;
-  if (optionalCount >= MIN_SPARSE_FIELDS && fields.length <= MAX_MASK_BITS) return sparseWriter(message, fields);
-  return (writer, value) => {
-    const values = (value ?? EMPTY_STRUCT) as EncodedFields;
-    for (const write of fields) write(writer, values);
-  };
-}
-
-/** With at least this many optional fields, iterating over a value's keys is faster than checking every field. */
-const MIN_SPARSE_FIELDS = 8;
-/** The width of JavaScript's bitwise operations. */
-const MAX_MASK_BITS = 32;
-
-/** Whether the field is omitted from the message if it has no value. Other fields are written with their zero value. */
-const isOptional = (field: MessageField): boolean =>
-  !("message" in field) &&
-  (field.pointer ||
-    field.type.k === "list" ||
-    field.type.k === "map" ||
-    (field.type.k === "scalar" && field.type.name === "bytes"));
-
-const lowestSetBitIndex = (bits: number): number => 31 - Math.clz32(bits & -bits);
-const withoutLowestSetBit = (bits: number): number => bits & (bits - 1);
-
 /**
- * Creates a writer that visits only set or required fields. This speeds up types such as Volume, which sets one of
- * about 30 fields.
+ * Most fields of a struct are not set, and looking for a missing property is slow. So this visits the keys of the value,
+ * and writes prepared bytes for all other fields.
  */
-function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): Write {
-  // In the bit masks, bit `i` stands for `fields[i]`.
-  let requiredMask = 0;
-  const bitByName = new Map<string, number>();
-  for (const [i, field] of message.fields.entries()) {
-    if (isOptional(field) && "jsonName" in field) bitByName.set(field.jsonName, 1 << i);
-    else requiredMask |= 1 << i;
-  }
+function messageWriter({ fields }: ProtobufMessage): Write {
+  const valueWriters = fields.map(valueWriter);
+  const bytesIfUnset = valueWriters.map((write) => {
+    const sink = new ProtobufSink(UNSET_FIELD_BYTES);
+    write(sink, undefined);
+    return sink.finish();
+  });
+  const indexByName = new Map(fields.flatMap((field, i) => ("jsonName" in field ? [[field.jsonName, i]] : [])));
+  const embeddedIndexes = fields.flatMap((field, i) => ("message" in field ? [i] : []));
 
-  return (writer, value) => {
-    const values = (value ?? EMPTY_STRUCT) as EncodedFields;
-    let pendingBits = requiredMask;
-    for (const name in values) pendingBits |= bitByName.get(name) ?? 0;
-    // Start at the lowest bit, because fields must be written in numeric order.
-    while (pendingBits !== 0) {
-      fields[lowestSetBitIndex(pendingBits)](writer, values);
-      pendingBits = withoutLowestSetBit(pendingBits);
+  return (writer, struct) => {
+    const values: unknown[] = new Array(fields.length);
+    for (const name in struct as EncodedFields) {
+      const index = indexByName.get(name);
+      if (index !== undefined) values[index] = (struct as EncodedFields)[name];
+    }
+    for (const index of embeddedIndexes) values[index] = struct;
+    for (let i = 0; i < values.length; i++) {
+      if (values[i] === undefined) writer.short(bytesIfUnset[i]);
+      else valueWriters[i](writer, values[i]);
     }
   };
 }
 
 export function fieldWriter(field: MessageField): FieldWrite {
+  const write = valueWriter(field);
+  return "message" in field ? write : (writer, values) => write(writer, values[field.jsonName]);
+}
+
+/** Creates the writer for a field's value. The value of an embedded struct is its parent. */
+function valueWriter(field: MessageField): Write {
   const { number: fieldNumber } = field;
   if ("message" in field) {
     // The fields of an embedded struct are inline in JSON, but form a nested message in protobuf.
     const writeContent = messageWriter(field.message);
-    return (writer, values) => writeNested(writer, fieldNumber, writeContent, values);
+    return (writer, parent) => writeNested(writer, fieldNumber, writeContent, parent);
   }
-  const { jsonName, type, pointer } = field;
+  const { type, pointer } = field;
   if (type.k === "list" && !type.message) {
-    const writeValue = itemWriter(fieldNumber, type.of);
-    return (writer, values) => {
-      const items = values[jsonName] as readonly unknown[] | null | undefined;
-      if (items) for (const item of items) writeValue(writer, item);
+    const writeItem = itemWriter(fieldNumber, type.of);
+    return (writer, items) => {
+      if (items) for (const item of items as readonly unknown[]) writeItem(writer, item);
     };
   }
-  if (type.k === "map") {
-    const writeValue = mapWriter(fieldNumber, type.of);
-    return (writer, values) => writeValue(writer, values[jsonName] as EncodedFields | null | undefined);
-  }
+  if (type.k === "map") return mapWriter(fieldNumber, type.of);
   const writeValue = itemWriter(fieldNumber, type);
   const omitsAbsent = pointer || type.k === "list" || (type.k === "scalar" && type.name === "bytes");
-  if (!omitsAbsent) return (writer, values) => writeValue(writer, values[jsonName]);
-  return (writer, values) => {
-    const value = values[jsonName];
-    if (value !== undefined && value !== null) writeValue(writer, value);
+  if (!omitsAbsent) return writeValue;
+  return (writer, value) => {
+    if (!isAbsent(value)) writeValue(writer, value);
   };
 }
 
@@ -170,17 +149,14 @@ function scalarWriter(fieldNumber: number, name: GoScalar): Write {
 }
 
 /** Creates a writer that emits one message per map entry, with the key as field 1 and the value as field 2. */
-function mapWriter(
-  fieldNumber: number,
-  valueType: TypeRef,
-): (writer: ProtobufSink, map: EncodedFields | null | undefined) => void {
+function mapWriter(fieldNumber: number, valueType: TypeRef): Write {
   const writeValue = itemWriter(2, valueType);
   // An entry's value is omitted only if it is a nil byte slice.
   const omitsAbsent = valueType.k === "scalar" && valueType.name === "bytes";
   return (writer, map) => {
     if (!map) return;
     for (const key of Object.keys(map).sort(compareValues)) {
-      const value = map[key];
+      const value = (map as EncodedFields)[key];
       writer.tag(fieldNumber, WireType.LengthDelimited).fork();
       writer.tag(1, WireType.LengthDelimited).string(key);
       if (!omitsAbsent || !isAbsent(value)) writeValue(writer, value);

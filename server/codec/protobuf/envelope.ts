@@ -13,7 +13,7 @@ import { varintLength } from "./sink.js";
 const FIELD = { typeMeta: 1, raw: 2, contentEncoding: 3, contentType: 4 } as const;
 const TYPE_META_FIELD = { apiVersion: 1, kind: 2 } as const;
 /** The field numbers that all list messages share. */
-const LIST_FIELD = { metadata: 1, items: 2 } as const;
+export const LIST_FIELD = { metadata: 1, items: 2 } as const;
 const WATCH_EVENT_FIELD = { type: 1, object: 2 } as const;
 const RAW_EXTENSION_FIELD = { raw: 1 } as const;
 
@@ -115,14 +115,6 @@ function readTypeMeta(reader: ProtobufCursor, target: { apiVersion: string; kind
   });
 }
 
-/** Encodes a message as an item of a list. */
-export function encodeListItem(message: Uint8Array): Buffer {
-  const result = Buffer.allocUnsafe(fieldLength(message.length));
-  const contentStart = writeTagAndLength(result, 0, LIST_FIELD.items, message.length);
-  result.set(message, contentStart);
-  return result;
-}
-
 /** The size in bytes of a length-delimited field: a one-byte tag, the length, and the content. */
 const fieldLength = (length: number): number => 1 + varintLength(length) + length;
 
@@ -136,18 +128,9 @@ function writeTagAndLength(result: Buffer, start: number, fieldNumber: number, l
   return offset;
 }
 
-/**
- * Builds the envelope bytes before and after a list's items, using only the items' lengths. Items need no separator.
- */
-export function listEnvelope(
-  apiVersion: string,
-  kind: string,
-  metadata: Uint8Array,
-  items: readonly Uint8Array[],
-): ListFrame {
-  let length = fieldLength(metadata.length);
-  for (const item of items) length += fieldLength(item.length);
-
+/** Builds the bytes before and after a list's items, which take `itemBytes` with their tags. */
+export function listEnvelope(apiVersion: string, kind: string, metadata: Uint8Array, itemBytes: number): ListFrame {
+  const length = fieldLength(metadata.length) + itemBytes;
   const empty = wrapInEnvelope(apiVersion, kind, EMPTY_BUFFER);
   // Take the part of the empty envelope that precedes its message field.
   const header = empty.subarray(0, empty.length - TRAILER_BYTES - EMPTY_FIELD_BYTES);
@@ -159,7 +142,6 @@ export function listEnvelope(
   inner.set(metadata, metadataStart);
   return {
     head: Buffer.concat([header, inner]),
-    separator: Buffer.alloc(0),
     tail: empty.subarray(empty.length - TRAILER_BYTES),
   };
 }

@@ -2,8 +2,9 @@
  * Encodes objects with a cache per top-level field. Updates share unchanged fields with the old object, so a pod's spec
  * is not re-encoded when its status changes.
  */
+import { WireType } from "@bufbuild/protobuf/wire";
 import { memoize } from "../../../api/machinery/memoize.js";
-import { type EncodedFields, type FieldWrite, fieldWriter } from "./encode.js";
+import { type EncodedFields, type FieldWrite, fieldWriter, structWriter } from "./encode.js";
 import { getMessageDescriptor, type MessageField } from "./messages.js";
 import { ProtobufSink } from "./sink.js";
 
@@ -57,6 +58,21 @@ export function encodeMessage(struct: string, object: object, isStored = false):
   const message = sink.finish();
   for (const [member, field, start, end] of spans) encodedMemberCache.set(member, { field, message, start, end });
   return message;
+}
+
+/** Encodes a repeated field of messages. An item is a canonical object, or its message. */
+export function encodeRepeated(fieldNumber: number, struct: string, items: readonly object[]): Buffer {
+  const write = structWriter(struct);
+  sink.reset();
+  for (const item of items) {
+    sink.tag(fieldNumber, WireType.LengthDelimited);
+    if (item instanceof Uint8Array) sink.bytes(item);
+    else {
+      write(sink.fork(), item);
+      sink.join();
+    }
+  }
+  return sink.finish();
 }
 
 /** Computes the length of a struct's message, without keeping its bytes. Members must not be modified afterwards. */

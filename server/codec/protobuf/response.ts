@@ -1,11 +1,11 @@
-/** Encodes objects, lists and watch events as protobuf responses. Each stored object is encoded only once. */
+/** Encodes objects, lists and watch events as protobuf responses. */
 import { apiVersionOf, type Kind } from "../../../api/kinds/kind.js";
 import { findDefinitionName, hasProtobuf, structFact } from "../../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../../api/kinds/schema/schema.js";
 import type { KeyValue } from "../../../storage/store.js";
 import type { ListFrame } from "../encode.js";
-import { encodeListItem, listEnvelope, wrapInEnvelope, wrappedLength } from "./envelope.js";
-import { encodeMessage, measureMessage } from "./members.js";
+import { LIST_FIELD, listEnvelope, wrapInEnvelope, wrappedLength } from "./envelope.js";
+import { encodeMessage, encodeRepeated, measureMessage } from "./members.js";
 
 const META = "io.k8s.apimachinery.pkg.apis.meta";
 const LIST_META = `${META}.v1.ListMeta`;
@@ -14,7 +14,7 @@ const PARTIAL_OBJECT_METADATA = `${META}.v1.PartialObjectMetadata`;
 /** Parses a stored object, unless it is parsed already. */
 type EntryDecoder = (entry: KeyValue, kind: Kind) => object;
 
-/** Caches each stored entry's encoded message, which lists and watches share. */
+/** Caches each stored entry's encoded message, which responses and watches share. */
 const messageCache = new WeakMap<KeyValue, { readonly schema: KindSchema; readonly bytes: Buffer }>();
 
 function entryMessage(entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer {
@@ -70,38 +70,22 @@ export function measureProtobuf(
 export const encodeEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer =>
   wrapInEnvelope(apiVersionOf(kind), kind.kind, entryMessage(entry, kind, decodeEntry));
 
-/** The type of a list, and the encoder of its items, which caches them. */
-interface ProtobufListType {
-  readonly apiVersion: string;
-  readonly kind: string;
-  encodeEntry(entry: KeyValue): Buffer;
+/** Encodes stored objects as the items of a list. */
+export function encodeListItems(entries: readonly KeyValue[], kind: Kind, decodeEntry: EntryDecoder): Buffer {
+  const { schema } = kind;
+  const items = entries.map((entry) => {
+    const cached = messageCache.get(entry);
+    return cached?.schema === schema ? cached.bytes : decodeEntry(entry, kind);
+  });
+  return encodeRepeated(LIST_FIELD.items, schema.name, items);
 }
 
-export const objectListType = (kind: Kind, decodeEntry: EntryDecoder): ProtobufListType => ({
-  apiVersion: apiVersionOf(kind),
-  kind: kind.listKind ?? `${kind.kind}List`,
-  encodeEntry: (entry) => entryMessage(entry, kind, decodeEntry),
-});
+/** Encodes the items of a PartialObjectMetadataList of version v1. */
+export const encodeMetadataItems = (items: readonly object[]): Buffer =>
+  encodeRepeated(LIST_FIELD.items, PARTIAL_OBJECT_METADATA, items);
 
-/** An entry in another API version is another object, so the kind is not part of the key. */
-const metadataCache = new WeakMap<KeyValue, Buffer>();
-
-/** `metadataOf` returns an entry's PartialObjectMetadata. */
-export const metadataListType = (metadataOf: (entry: KeyValue) => object): ProtobufListType => ({
-  apiVersion: "meta.k8s.io/v1",
-  kind: "PartialObjectMetadataList",
-  encodeEntry: (entry) =>
-    metadataCache.getOrInsertComputed(entry, () => encodeMessage(PARTIAL_OBJECT_METADATA, metadataOf(entry))),
-});
-
-/** Encodes a list of stored objects as separate framing and item buffers. `metadata` is the ListMeta. */
-export function encodeList(
-  { apiVersion, kind, encodeEntry }: ProtobufListType,
-  metadata: object,
-  entries: readonly KeyValue[],
-): ListFrame & { readonly entries: readonly KeyValue[]; encodeItem(entry: KeyValue): Buffer } {
-  const frame = listEnvelope(apiVersion, kind, encodeMessage(LIST_META, metadata), entries.map(encodeEntry));
-  return { ...frame, entries, encodeItem: (entry) => encodeListItem(encodeEntry(entry)) };
-}
+/** Builds the bytes around a list's items. `metadata` is the ListMeta. */
+export const listFrame = (apiVersion: string, listKind: string, metadata: object, itemBytes: number): ListFrame =>
+  listEnvelope(apiVersion, listKind, encodeMessage(LIST_META, metadata), itemBytes);
 
 export { watchFrame } from "./envelope.js";

@@ -135,6 +135,17 @@ export class ProtobufSink {
     return this;
   }
 
+  /** Like `raw`, but faster for a few bytes. */
+  short(value: Uint8Array): void {
+    const { length } = value;
+    if (length === 0) return;
+    this.#reserve(length);
+    const data = this.#data;
+    const start = this.#pos;
+    for (let i = 0; i < length; i++) data[start + i] = value[i];
+    this.#pos = start + length;
+  }
+
   bool(value: boolean): this {
     this.#varint(value ? 1 : 0);
     return this;

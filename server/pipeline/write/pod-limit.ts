@@ -23,19 +23,23 @@ const GUARANTEED_PODS = 100;
  * Returns a function that takes a new object's storage key, and throws if it is a pod over the limit. Pods in the same
  * commit are not counted yet, so a burst can exceed the limit slightly.
  */
-export const podLimitCheck =
-  (store: Pick<Store, "count">, { maxPods, isHeapLow }: PodLimit) =>
-  (key: string): void => {
-    if (!key.startsWith(PODS)) return;
-    const refuse = (reason: string): never => {
-      throw forbidden(
-        { group: "", resource: "pods" },
-        key.slice(key.lastIndexOf("/") + 1),
-        `exceeded mockube's pod limit: ${reason}`,
-      );
-    };
-    const count = store.count(PODS);
-    if (count >= maxPods) refuse(`this cluster can have at most ${maxPods} pods; the library option maxPods sets that`);
-    if (count >= GUARANTEED_PODS && isHeapLow())
-      refuse("the heap is nearly full; delete pods, or raise --max-old-space-size in NODE_OPTIONS");
+export function podLimitCheck(store: Pick<Store, "count" | "revision">, limit: PodLimit): (key: string) => void {
+  // Reading the heap's statistics is slow, so one check covers all pods of a commit.
+  let passedAtRevision: number | undefined;
+  return (key) => {
+    if (!key.startsWith(PODS) || store.revision === passedAtRevision) return;
+    const reason = findRefusal(store.count(PODS), limit);
+    if (reason) {
+      const name = key.slice(key.lastIndexOf("/") + 1);
+      throw forbidden({ group: "", resource: "pods" }, name, `exceeded mockube's pod limit: ${reason}`);
+    }
+    passedAtRevision = store.revision;
   };
+}
+
+function findRefusal(pods: number, { maxPods, isHeapLow }: PodLimit): string | undefined {
+  if (pods >= maxPods) return `this cluster can have at most ${maxPods} pods; the library option maxPods sets that`;
+  if (pods >= GUARANTEED_PODS && isHeapLow())
+    return "the heap is nearly full; delete pods, or raise --max-old-space-size in NODE_OPTIONS";
+  return undefined;
+}

@@ -12,13 +12,11 @@ import { unwrapEnvelope } from "../../../server/codec/protobuf/envelope.js";
 import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 import { getMessageDescriptor } from "../../../server/codec/protobuf/messages.js";
 import {
-  encodeList,
+  encodeEntry, encodeListItems, listFrame,
   encodeProtobuf,
   measureProtobuf,
-  objectListType,
   watchFrame,
 } from "../../../server/codec/protobuf/response.js";
-import { joinList } from "../../../server/http/list-output.js";
 import type { KeyValue } from "../../../storage/store.js";
 import { decodeJson } from "./decode-json.js";
 import { filled } from "./filled.js";
@@ -79,7 +77,7 @@ describe("protobuf compatibility with Go", () => {
     expect(frame.readUInt32BE()).toBe(frame.length - 4);
   });
 
-  it("assembles a list from stored objects, encoding each item once", () => {
+  it("assembles a list from stored objects, reusing those that a response has encoded", () => {
     const list = GOLDEN.list as (typeof GOLDEN)[string];
     const kind = KINDS.find((k) => k.kind === "ConfigMap") as (typeof KINDS)[number];
     const { metadata, items } = list.object as unknown as { metadata: object; items: object[] };
@@ -89,11 +87,16 @@ describe("protobuf compatibility with Go", () => {
       parsed++;
       return entry.memo as object;
     };
-    const whole = (): string =>
-      joinList(encodeList(objectListType(kind, objectOf), metadata, entries)).toString("base64");
+    const whole = (): string => {
+      const encoded = encodeListItems(entries, kind, objectOf);
+      const { head, tail } = listFrame("v1", "ConfigMapList", metadata, encoded.length);
+      return Buffer.concat([head, encoded, tail]).toString("base64");
+    };
     expect(whole()).toBe(list.bytes);
+    for (const entry of entries) encodeEntry(entry, kind, objectOf);
+    parsed = 0;
     expect(whole()).toBe(list.bytes);
-    expect(parsed).toBe(items.length);
+    expect(parsed).toBe(0);
   });
 
   it("does not encode Tables or custom resources", () => {

@@ -35,10 +35,14 @@ function cacheKey({ metadata, spec }: Pod): CachedSpec | undefined {
 function equalIgnoringToken(a: unknown, b: unknown, tokenA: string, tokenB: string): boolean {
   if (a === tokenA || b === tokenB) return a === tokenA && b === tokenB;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b;
-  if (Array.isArray(a))
-    return (
-      Array.isArray(b) && a.length === b.length && a.every((item, i) => equalIgnoringToken(item, b[i], tokenA, tokenB))
-    );
+  if (Array.isArray(a)) {
+    if (!Array.isArray(b) || a.length !== b.length) return false;
+    // With a callback here, V8 would allocate its captured variables at every call of this function.
+    for (let i = 0; i < a.length; i++) {
+      if (!equalIgnoringToken(a[i], b[i], tokenA, tokenB)) return false;
+    }
+    return true;
+  }
   if (Array.isArray(b)) return false;
 
   const left = a as Record<string, unknown>;

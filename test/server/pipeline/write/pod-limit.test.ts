@@ -3,7 +3,7 @@ import { podLimitCheck } from "../../../../server/pipeline/write/pod-limit.js";
 
 const POD = "/registry/pods/default/web";
 const checkWith = (pods: number, isHeapLow: boolean) =>
-  podLimitCheck({ count: () => pods }, { maxPods: 1000, isHeapLow: () => isHeapLow });
+  podLimitCheck({ count: () => pods, revision: 1 }, { maxPods: 1000, isHeapLow: () => isHeapLow });
 
 describe("the pod limit", () => {
   it("refuses a pod beyond the maximum", () => {
@@ -11,6 +11,15 @@ describe("the pod limit", () => {
     expect(() => checkWith(1000, false)(POD)).toThrow(
       `pods "web" is forbidden: exceeded mockube's pod limit: this cluster can have at most 1000 pods; the library option maxPods sets that`,
     );
+  });
+
+  it("checks again after each commit", () => {
+    const store = { count: () => store.revision, revision: 999 };
+    const check = podLimitCheck(store, { maxPods: 1000, isHeapLow: () => false });
+    check(POD);
+    store.revision++;
+    expect(() => check(POD)).toThrow("at most 1000 pods");
+    expect(() => check(POD)).toThrow("at most 1000 pods");
   });
 
   it("refuses a pod when the heap is low, unless the cluster is small", () => {
