@@ -36,8 +36,13 @@ const reencode =
   (revision: number): EncodedValue =>
     encodeAtRevision(readWrittenObject(entry, kind), revision, kind.schema.builtIn ? kind.schema : { ...kind.schema });
 
-const isSame = (a: SnapshotEntry, b: SnapshotEntry): boolean =>
-  a.entry === b.entry || sameContent(readWrittenObject(a.entry, a.kind), readWrittenObject(b.entry, b.kind));
+function isSame(a: SnapshotEntry, b: SnapshotEntry): boolean {
+  if (a.entry === b.entry) return true;
+  // Packed entries are created anew by each read, and parsing them costs far more than comparing their bytes. The
+  // revision alone proves nothing, because a snapshot may come from another history.
+  if (a.entry.revision === b.entry.revision && a.entry.bytes.equals(b.entry.bytes)) return true;
+  return sameContent(readWrittenObject(a.entry, a.kind), readWrittenObject(b.entry, b.kind));
+}
 
 /** Computes the changes that turn `current` into `desired`, by key. */
 export function diffObjects(current: StoredObjects, desired: StoredObjects): Map<string, WriteDecision> {
