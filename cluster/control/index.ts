@@ -64,7 +64,10 @@ export function createControlRoutes(plane: ControlPlane): ControlEndpoints {
   const { page, lifecycle }: ClusterOptions = plane.start.kind === "fork" ? {} : config.options;
   // These routes have no state, so each request gets its own, with the library's methods for its caller.
   const routesFor = (query: URLSearchParams, signal: AbortSignal): ControlEndpoints =>
-    callRoutes(plane, createClusterMethods(plane, hostAccess, { ...readCallerSettings(query), signal }));
+    callRoutes(
+      plane,
+      createClusterMethods(plane, hostAccess, { ...readCallerSettings(query), signal, onlySerializes: true }),
+    );
   const perCaller = Object.entries(callRoutes(plane, calls)).map(([key, route]): [string, ControlEndpoints[string]] => [
     key,
     { ...route, handle: (query, body, client) => routesFor(query, client.signal)[key].handle(query, body, client) },

@@ -23,6 +23,8 @@ export interface CallerSettings {
   defaultTimeoutMs(): number;
   /** Aborted when a client of the control API has left. */
   readonly signal?: AbortSignal;
+  /** The caller never modifies a result, so a list may share its objects with the store. */
+  readonly onlySerializes?: boolean;
 }
 
 export const readerOf = ({ caller, kubeconfigFile }: CallerSettings, cluster: AdviceReader): AdviceReader => ({

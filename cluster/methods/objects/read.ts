@@ -41,9 +41,11 @@ export interface ListCall {
   <T extends object>(kind: string, options?: ListOptions): Promise<T[]>;
 }
 
+const withTypeMeta = (kind: Kind, object: ApiObject): AnyObject =>
+  ({ ...object, apiVersion: apiVersionOf(kind), kind: kind.kind }) as AnyObject;
+
 /** Copies a shared object so that a test can modify it, and sets its `apiVersion` and `kind`. */
-export const copyWithTypeMeta = (kind: Kind, object: ApiObject): AnyObject =>
-  cloneJson({ ...object, apiVersion: apiVersionOf(kind), kind: kind.kind }) as AnyObject;
+export const copyWithTypeMeta = (kind: Kind, object: ApiObject): AnyObject => cloneJson(withTypeMeta(kind, object));
 
 export const createGetCall =
   (context: CallContext): Get =>
@@ -66,7 +68,7 @@ const LIST_OPTION_RULES: Readonly<Record<keyof ListOptions, OptionRule>> = {
 };
 
 export const createListCall =
-  ({ kinds, client }: CallContext): ListCall =>
+  ({ kinds, client, onlySerializes }: CallContext): ListCall =>
   async (kindName: string, options: ListOptions = {}): Promise<AnyObject[]> => {
     validateCallOptions("list", options, LIST_OPTION_RULES);
     const { namespace = "default", allNamespaces = false, labels, fields } = options;
@@ -75,11 +77,12 @@ export const createListCall =
     const kindsInCategory = kinds.stored.filter(({ categories = [] }) => categories.includes(kindName.toLowerCase()));
     const kindsToList = kindsInCategory.length > 0 ? kindsInCategory : [resolveKind(kinds, kindName)];
 
+    const toResult = onlySerializes ? withTypeMeta : copyWithTypeMeta;
     const found: AnyObject[] = [];
     for (const kind of kindsToList) {
       const selection = { labelSelector: selectorText(labels), fieldSelector: selectorText(fields) };
       const { items } = await client.resource(kind).list(kind.namespaced && !allNamespaces ? namespace : "", selection);
-      for (const item of items) found.push(copyWithTypeMeta(kind, item));
+      for (const item of items) found.push(toResult(kind, item));
     }
     return found;
   };

@@ -58,6 +58,12 @@ describe("POST /mockube/load", () => {
 });
 
 describe("POST /mockube/objects/list", () => {
+  it("returns what the library returns, and is not affected by changes to the library's copies", async () => {
+    const copies = await server.cluster.list("nodes");
+    const expected = JSON.stringify({ items: copies });
+    copies[0].metadata.name = "changed";
+    expect((await post("objects/list?kind=nodes")).text).toBe(`${expected}\n`);
+  });
   it("responds with about as many bytes as a deeply nested object has", async () => {
     const data = `{"a":${"[".repeat(2000)}${"]".repeat(2000)}}`;
     const created = await server.api.request("POST", "/apis/apps/v1/namespaces/shop/controllerrevisions", {
