@@ -15,12 +15,18 @@ export interface InspectedContainer {
   readonly field: string;
 }
 
-/** Lists the containers that have a status, init containers first. */
-export const containersOf = (pod: Pod): InspectedContainer[] =>
+const pairContainers = (pod: Pod): InspectedContainer[] =>
   containerStatusesOf(pod).flatMap((status) => {
     const [container, field] = containersWithFields(pod.spec).find(([{ name }]) => name === status.name) ?? [];
     return container && field ? { pod, container, status, field } : [];
   });
+
+/** Many rules ask for the containers of each pod. A pod that changes is another object, so no entry gets stale. */
+const containersByPod = new WeakMap<Pod, readonly InspectedContainer[]>();
+
+/** Lists the containers that have a status, init containers first. */
+export const containersOf = (pod: Pod): readonly InspectedContainer[] =>
+  containersByPod.getOrInsertComputed(pod, pairContainers);
 
 export const currentRunOf = (
   { status }: InspectedContainer,
