@@ -13,7 +13,8 @@ const READ = {
   MOCKUBE_KIND_IGNORE_UNSUPPORTED:
     "With `1`, mockube's `kind` command warns about unsupported settings, instead of refusing them.",
   MOCKUBE_LANGUAGE: "The default of `--language`, in place of the locale. A lab sets it in its terminal.",
-  MOCKUBE_OWN_CLUSTER: "`allow` turns off [the guards](../guards.md) that keep tests and labs away from your own cluster.",
+  MOCKUBE_OWN_CLUSTER:
+    "`allow` turns off [the guards](../guards.md) that keep tests and labs away from your own cluster.",
   MOCKUBE_REPLAY:
     "The seed and the start time of new clusters with a manual clock, to [replay a failed test](../clock.md#replay-a-failed-test).",
   MOCKUBE_START_TIMEOUT_MS:
@@ -32,7 +33,8 @@ const SET = {
   MOCKUBE_EXEC_PATH: "By `mockube exec`: the path of the mockube that runs the cluster.",
   MOCKUBE_EXEC_VERSION: "By `mockube exec`: its version.",
   MOCKUBE_EXEC_KUBECONFIG: "By pytest's `mockube_redirect`, under `mockube exec`: the kubeconfig that it has replaced.",
-  MOCKUBE_LEARNER_KUBECONFIG: "For a lab's [setup and checks](../writing-labs.md#where-commands-run): the learner's kubeconfig.",
+  MOCKUBE_LEARNER_KUBECONFIG:
+    "For a lab's [setup and checks](../writing-labs.md#where-commands-run): the learner's kubeconfig.",
   MOCKUBE_REDIRECTED: "By `mockube/register`: a child process that inherits the preload keeps its test's address.",
   MOCKUBE_ROOT: "By `mockube run`: the folder that holds the volumes if they cannot be mounted.",
 };

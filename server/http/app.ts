@@ -1,4 +1,3 @@
-import { prioritizeHandshakes, waitForHandshakes } from "../transport/handshake-priority.js";
 import { type IncomingMessage, METHODS as NODE_METHODS } from "node:http";
 import type { Server as TlsServer } from "node:tls";
 import Fastify, {
@@ -48,6 +47,7 @@ import {
   MAX_REQUEST_HEADER_BYTES,
   superviseHandshakes,
 } from "../transport/connection.js";
+import { prioritizeHandshakes, waitForHandshakes } from "../transport/handshake-priority.js";
 import { pageNotFound } from "../transport/plain-text.js";
 import { booleanParameter, parseQuery } from "../transport/query-parameters.js";
 import { hasBody, receiveBody } from "../transport/receive-body.js";

@@ -3,8 +3,8 @@
  * the groups that changed.
  */
 
-import { entrySize } from "../../storage/entries/entry.js";
 import { Readable } from "node:stream";
+import { entrySize } from "../../storage/entries/entry.js";
 import type { KeyValue } from "../../storage/store.js";
 import type { ListFrame } from "../codec/encode.js";
 import { forEachYielding } from "../cooperative-tasks.js";

@@ -1,4 +1,3 @@
-import { jsonListEncoding, listMetadataOf, metadataOf, protobufListEncoding } from "./list-encodings.js";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Kind } from "../../api/kinds/kind.js";
 import { quote } from "../../api/machinery/field.js";
@@ -12,6 +11,7 @@ import { decodeEntry } from "../objects/entries.js";
 import type { ListPage } from "../pipeline/contracts/responses.js";
 import type { VerbResponse } from "../pipeline/contracts/types.js";
 import { acceptsGzip, compress, GZIP_THRESHOLD } from "./compress.js";
+import { jsonListEncoding, listMetadataOf, metadataOf, protobufListEncoding } from "./list-encodings.js";
 import { encodeListBody, joinList } from "./list-output.js";
 import type { NegotiatedMediaType } from "./negotiate.js";
 import { getProtobufEncoder, type ProtobufResponseEncoder } from "./protobuf.js";
@@ -178,7 +178,8 @@ function notAcceptableText(message: string): ApiError {
 /** Sends a list of whole objects, or of their metadata. */
 async function sendItems(reply: FastifyReply, page: ListPage, accepted: NegotiatedMediaType): Promise<void> {
   const isMetadataOnly = accepted.as === "PartialObjectMetadataList";
-  const json = (): Buffer => joinList(jsonListEncoding(page, isMetadataOnly), page.entries).subarray(0, -NEWLINE.length);
+  const json = (): Buffer =>
+    joinList(jsonListEncoding(page, isMetadataOnly), page.entries).subarray(0, -NEWLINE.length);
   const needsReformatting =
     accepted.mediaType === "application/yaml" ||
     (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request)));

@@ -3,7 +3,7 @@
  * clusters share one TLS context and one set of HTTP routes, because creating a TLS context takes longer than the fork
  * itself.
  */
-import { prioritizeHandshakes } from "../transport/handshake-priority.js";
+
 import { createServer, type IncomingMessage, type RequestListener, type Server } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
@@ -24,6 +24,7 @@ import {
   markInProcess,
   NOT_TLS,
 } from "../transport/connection.js";
+import { prioritizeHandshakes } from "../transport/handshake-priority.js";
 import { type TlsOptions, tlsSettings, trackClientCertificates } from "../transport/tls.js";
 import { routeUpgrades } from "../transport/upgrade.js";
 import {

@@ -46,7 +46,10 @@ export class ReplicaPool implements PipelineReplicas {
   /** Runs while requests wait, and starts again whenever one of them gets a thread. */
   #stallTimer: NodeJS.Timeout | undefined;
 
-  constructor(private readonly options: ReplicaThreadOptions) {}
+  constructor(
+    private readonly options: ReplicaThreadOptions,
+    private readonly startThread = (): ReplicaThread => new ReplicaThread(options),
+  ) {}
 
   /** Serves an authorized request in a replica. */
   async serve(request: FastifyRequest, reply: FastifyReply, user: UserInfo, query: URLSearchParams): Promise<void> {
@@ -170,7 +173,7 @@ export class ReplicaPool implements PipelineReplicas {
   }
 
   #spawn(): ReplicaThread {
-    const thread = new ReplicaThread(this.options);
+    const thread = this.startThread();
     this.#threads.add(thread);
     return thread;
   }

@@ -12,8 +12,10 @@ import { unwrapEnvelope } from "../../../server/codec/protobuf/envelope.js";
 import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 import { getMessageDescriptor } from "../../../server/codec/protobuf/messages.js";
 import {
-  encodeEntry, encodeListItems, listFrame,
+  encodeEntry,
+  encodeListItems,
   encodeProtobuf,
+  listFrame,
   measureProtobuf,
   watchFrame,
 } from "../../../server/codec/protobuf/response.js";

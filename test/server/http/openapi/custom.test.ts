@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { kindsOf } from "../../../../api/kinds/apiextensions/kind.js";
 import { toStructural } from "../../../../api/kinds/apiextensions/structural.js";
 import type { Kind } from "../../../../api/kinds/kind.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
@@ -142,5 +143,31 @@ describe("openapi: custom resources", () => {
       expect(doc.v2.definitions["com.example.stable.v1.CronTab"].properties).toBeUndefined();
     }
     expect(build().v3.components.schemas["com.example.stable.v1.CronTab"].properties).toBeUndefined();
+  });
+});
+
+describe("the hash of a custom resource's document", () => {
+  const version = { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } };
+  const spec = { group: "example.com", scope: "Namespaced", names: { plural: "widgets", kind: "Widget" } };
+  const documentOf = (specChange: object = {}, versionChange: object = {}) => {
+    const definition = { metadata: {}, spec: { ...spec, versions: [{ ...version, ...versionChange }], ...specChange } };
+    return createOpenApiDocuments(kindsOf(definition as never)).v3("apis/example.com/v1")!;
+  };
+
+  it("is the same for an equal definition", () => {
+    expect(documentOf().hash).toMatch(/^[0-9A-F]{128}$/);
+    expect(documentOf().hash).toBe(documentOf().hash);
+  });
+
+  it.each([
+    ["a description", {}, { schema: { openAPIV3Schema: { type: "object", description: "A widget." } } }],
+    ["a subresource", {}, { subresources: { status: {} } }],
+    ["a selectable field", {}, { selectableFields: [{ jsonPath: ".spec.color" }] }],
+    ["the scope", { scope: "Cluster" }, {}],
+    ["a name", { names: { ...spec.names, listKind: "Widgets" } }, {}],
+  ])("changes with %s, as the document does", (_, specChange, versionChange) => {
+    const changed = documentOf(specChange, versionChange);
+    expect(changed.json.equals(documentOf().json)).toBe(false);
+    expect(changed.hash).not.toBe(documentOf().hash);
   });
 });
