@@ -159,9 +159,12 @@ use_packages() {
     node scripts/release.mjs --dist dist --out "$packages" --repository https://git.example.com/shop/mockube >/dev/null; }
 }
 
+# readme_block MARK: the lines of the README's block that is marked ```MARK
+readme_block() { sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/p" README.md | sed '1d;$d'; }
+
 # readme NAME: the commands of the README's block that is marked ```sh NAME, joined with &&
 readme() {
-  sed -n "/^\`\`\`sh $1\$/,/^\`\`\`\$/p" README.md | sed '1d;$d' | sed '$!s/$/ \&\&/' | grep . || { echo "README.md has no block marked sh $1" >&2; return 1; }
+  readme_block "sh $1" | sed '$!s/$/ \&\&/' | grep . || { echo "README.md has no block marked sh $1" >&2; return 1; }
 }
 
 # logged COMMAND…: also writes the output to the file $log

@@ -55,7 +55,7 @@ async function readme() {
         .split(" ")
         .flatMap((word) => (word === "mockube" ? ["node", MAIN] : word));
     const output = commands.map((command) => run(wordsOf(command))).join("");
-    assert.match(output, /web-2 +1\/1 +Running.*claim data-web-0 is ready \(Bound\)/s);
+    assert.match(output, /data-web-2 +Bound.*web-0\.nginx\.default\.svc\.cluster\.local/s);
     const resolver = new Resolver();
     resolver.setServers([dnsServer]);
     assert.match(String(await resolver.resolve4("web-0.nginx.default.svc.cluster.local")), /^10\./);

@@ -23,6 +23,16 @@ describe("the README's test", () => {
 });
 
 describe("README", () => {
+  it("has at most 900 words", () => {
+    expect(read("README.md").trim().split(/\s+/).length).toBeLessThanOrEqual(900);
+  });
+  it.skipIf(!hasTool("kubectl"))("quotes the report of its upgrade check", async () => {
+    const text = read("README.md");
+    const [, ...args] = marked(text, "sh upgrade")!.split(" ");
+    const { code, stdout } = await run(args, { cwd: ROOT });
+    expect(stdout).toContain(`\n${marked(text, "text finding")}\n`);
+    expect(code).toBe(1);
+  });
   it("creates the StatefulSet and resolves web-0 without kubectl", async () => {
     const text = read("docs/getting-started.md");
     const [create, resolve] = marked(text, "sh without-kubectl")!.replaceAll("mockube ", "").split("\n");
