@@ -36,7 +36,7 @@ const args = [
 const cluster = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
 let url;
 for await (const line of createInterface({ input: cluster.stdout })) {
-  url = /page\s+(http:\S+)/.exec(line)?.[1];
+  url = /web UI\s+(http:\S+)/.exec(line)?.[1];
   if (url) break;
 }
 const browser = await chromium.launch({

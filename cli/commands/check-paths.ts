@@ -96,7 +96,7 @@ export async function runPathCheck(paths: readonly string[], request: PathCheckR
   // A cluster would refuse these only after the rendering, which can take minutes.
   const gates = resultOrError(Error, () => toGateOverrides(cluster.featureGates ?? {}, version));
   if (gates instanceof Error) throw new UserError(gates.message, NO_VERDICT);
-  const platform = `Kubernetes ${version}, environment ${cluster.environment ?? "local"}`;
+  const platform = `Kubernetes ${version}, --environment ${cluster.environment ?? "local"}`;
   // A log has no line that could be overwritten.
   const onRehearsed = process.stderr.isTTY ? undefined : printStderr;
   const reports = await checkPaths(paths, { ...request, cluster, onProgress: printProgress, onRehearsed }).catch(

@@ -35,10 +35,10 @@ export class ReadyPlaceholders {
     const names = [...this.names].slice(start);
     if (names.length === 0) return undefined;
     const count = `${this.names.size >= MAX_RECORDED ? "at least " : ""}${names.length}${start > 0 ? " more" : ""}`;
-    const subject =
+    const statement =
       names.length === 1
-        ? "placeholder was Ready, although its program"
-        : "placeholders were Ready, although their programs";
-    return `${count} ${subject} did not run: ${names.slice(0, MAX_LISTED).join(", ")}${names.length > MAX_LISTED ? ", …" : ""}`;
+        ? "container was Ready, although mockube did not run its image"
+        : "containers were Ready, although mockube did not run their images";
+    return `${count} ${statement}: ${names.slice(0, MAX_LISTED).join(", ")}${names.length > MAX_LISTED ? ", …" : ""}`;
   }
 }

@@ -47,8 +47,8 @@ export const KOREAN_FINDINGS: Readonly<Record<string, string>> = {
     "파드 {1}의 컨테이너 {0}에서 사용하는 {2} 변수는 실제 이미지가 정의하지 않으면 설정되지 않습니다",
   "the server in container {0} of pod {1} ignored what mockube does not simulate: {2}":
     "파드 {1}의 컨테이너 {0}에 있는 서버가 mockube에서 시뮬레이션하지 않는 항목을 무시했습니다: {2}",
-  "container {0} of pod {1} was not really run: it is opaque":
-    "파드 {1}의 컨테이너 {0}은(는) 실제로 실행되지 않았습니다: opaque 모드입니다",
+  "container {0} of pod {1} was not really run: mockube was set to report its status without running any program":
+    "파드 {1}의 컨테이너 {0}은(는) 실제로 실행되지 않았습니다: mockube가 프로그램을 실행하지 않고 상태만 보고하도록 설정되어 있습니다",
   "the database in pod {0} has missing or outdated rows, because mockube skipped statements of its init scripts: {1}":
     "mockube가 초기화 스크립트의 일부 구문을 건너뛰어 파드 {0}의 데이터베이스에 누락되었거나 갱신되지 않은 행이 있습니다: {1}",
   "this test of Helm release {0} has failed in revision {1}":

@@ -22,7 +22,8 @@ import { reportOverriddenFailures, sourceField } from "./overridden.js";
 
 function describeSkip({ pod: name, container, skip }: SkippedContainer): Phrase {
   const pod = incidental(name);
-  if (skip.source === "opaque") return say`container ${container} of pod ${pod} was not really run: it is opaque`;
+  if (skip.source === "opaque")
+    return say`container ${container} of pod ${pod} was not really run: mockube was set to report its status without running any program`;
   if (skip.source === "settings")
     return say`the server in container ${container} of pod ${pod} ignored what mockube does not simulate: ${skip.missing ?? ""}`;
   if (skip.missing?.startsWith("$"))

@@ -341,6 +341,6 @@ it.skipIf(!hasTool("kubectl"))("opens the fork of a failed test, beside the defa
   await paste(`mockube up -d ${FREE_PORTS}`);
   const { output } = await shell(`mockube exec --keep-on-failure -- '${process.execPath}' shop.mjs`);
   const summary = await paste(`${findAdvice(output, "up --config")} -d`);
-  expect(summary).toMatch(/page +http/);
+  expect(summary).toMatch(/web UI +http/);
   expect(await paste(`${/export KUBECONFIG=.*/.exec(summary)?.[0]}; kubectl get pods -o name`)).toBe("pod/web\n");
 });

@@ -252,9 +252,11 @@ describe("CLI: up", () => {
     const first = up("--state", state);
     await ready(first);
     expect(first.output()).toMatch(
-      /^mockube is ready \(Kubernetes 1\.36, \d\.\d\d s\)\n {2}API +https:\/\/127\.0\.0\.1:\d+\n {2}page +http:\/\/127\.0\.0\.1:\d+\/#\S+\n {2}DNS +127\.0\.0\.1:\d+ \(UDP and TCP\)\n/,
+      /^mockube is ready \(Kubernetes 1\.36, \d\.\d\d s\)\n {2}API +https:\/\/127\.0\.0\.1:\d+\n {2}web UI +http:\/\/127\.0\.0\.1:\d+\/#\S+\n {2}DNS +127\.0\.0\.1:\d+ \(UDP and TCP\)\n/,
     );
-    expect(first.output()).toContain(`  state       ${state}\n  cluster     3 nodes, pace brisk\n`);
+    expect(first.output()).toContain(
+      `  state       ${state}\n  cluster     3 nodes, pods start in about a second (--pace brisk)\n`,
+    );
     expect(first.output()).toContain(`\n  kubeconfig  ${state}/kubeconfig\n`);
     const config = readFileSync(path.join(state, "kubeconfig"), "utf8");
     expect(parse(config).clusters[0].cluster.server).toBe(api(first));
@@ -276,10 +278,10 @@ describe("CLI: up", () => {
   });
   it("prints the node count of a new and an existing cluster", async () => {
     const state = path.join(dir, "single");
-    for (const counted of ["1 node", "as it was, 1 node"]) {
+    for (const counted of ["1 node", "resumed as it was, 1 node"]) {
       const started = up("--state", state, "--nodes", "1");
       await ready(started);
-      expect(started.output()).toContain(`  cluster     ${counted}, pace brisk\n`);
+      expect(started.output()).toContain(`  cluster     ${counted}, pods start in about a second (--pace brisk)\n`);
       started.kill("SIGTERM");
       await started.ended;
     }

@@ -83,7 +83,7 @@ describe("`mockube up --environment local`", () => {
     await withSummary(home, [], (summary) => expect(summary).toContain(`mockube up ${flags.join(" ")}`));
     const { stderr } = await withSummary(home, ["--environment", "local"], async (summary) => {
       expect(summary).not.toContain("ingress");
-      await withSummary(home, flags, (separate) => expect(separate).toContain("1 node, environment local"));
+      await withSummary(home, flags, (separate) => expect(separate).toContain("1 node (--environment local)"));
     });
     const KUBECONFIG = path.join(home, ".mockube/clusters/local/kubeconfig");
     expect((await run(["down"], { env: { HOME: home, KUBECONFIG } })).stderr).toContain("down --name local");

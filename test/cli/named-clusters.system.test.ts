@@ -105,7 +105,7 @@ describe("unnamed clusters", () => {
     process.kill(pid, "SIGKILL");
     await expect.poll(list).toMatchObject([{ status: "stopped" }]);
     const summary = await succeed("up --detach --port 0 --dns-port 0");
-    expect(summary).toMatch(/pace real\n.*with its saved options: .*--environment kind/);
+    expect(summary).toMatch(/--pace real\)\n.*with its saved options: .*--environment kind/);
     expect(summary).toContain("not in effect: --publish-ingress 0");
     expect(await cli("up --if-not-running --port 0 --dns-port 0")).toMatchObject({ code: 0, stderr: "" });
     await succeed("down");

@@ -16,7 +16,7 @@ import {
 } from "./assumed-support.js";
 import { libraryTarget, must } from "./parity/target.js";
 
-const STOCK_LINE = "1 placeholder was Ready, although its program did not run: pod/stock (example.com/stock:1)";
+const STOCK_LINE = "1 container was Ready, although mockube did not run its image: pod/stock (example.com/stock:1)";
 
 describe.each([false, true])("a Job, if failOnAssumption is %s", (failOnAssumption) => {
   it.each<[Command, string, string]>([
@@ -162,7 +162,7 @@ describe("the line about placeholders", () => {
     await fork.time.advance(30_000);
     await fork.stop();
     const names = `deployment/shop (${SHOP}), pod/late (${SHOP})`;
-    const line = "placeholders were Ready, although their programs did not run";
+    const line = "containers were Ready, although mockube did not run their images";
     expect([takeReport(origin), takeReport(origin)]).toEqual([`2 more ${line}: ${names}`, undefined]);
     expect(describeAllAssumptions(origin)).toBe(`3 ${line}: pod/stock (example.com/stock:1), ${names}`);
   });
@@ -185,8 +185,6 @@ describe("the line about placeholders", () => {
   it("stays short", () => {
     const record = new ReadyPlaceholders();
     for (let i = 0; i < 3000; i++) record.add(`pod/${i}`, "a");
-    expect(record.describeAll()).toMatch(
-      /^at least 1000 placeholders .*: pod\/0 \(a\), pod\/1 \(a\), pod\/2 \(a\), …$/,
-    );
+    expect(record.describeAll()).toMatch(/^at least 1000 containers .*: pod\/0 \(a\), pod\/1 \(a\), pod\/2 \(a\), …$/);
   });
 });

@@ -30,9 +30,7 @@ export function formatSkipped(reports: readonly PathReport[], { excluded = [] }:
   const rest = names.length > MAX_UNCHANGED_NAMES ? `, and ${names.length - MAX_UNCHANGED_NAMES} more` : "";
   const lines: string[] = [];
   if (names.length > 0)
-    lines.push(
-      `${names.length} unchanged, and not rehearsed: ${names.slice(0, MAX_UNCHANGED_NAMES).join(", ")}${rest}`,
-    );
+    lines.push(`${names.length} unchanged, and not checked: ${names.slice(0, MAX_UNCHANGED_NAMES).join(", ")}${rest}`);
   if (excluded.length > 0) lines.push(`excluded: ${excluded.join(", ")}`);
   return lines.map(escapeControlCharacters);
 }
@@ -98,7 +96,7 @@ const formatVerdict = (verdict: PathReport["verdict"], { paint }: ReportStyle): 
 export function formatTotal(all: readonly PathReport[], style: ReportStyle): string {
   const reports = all.filter(({ isUnchanged }) => !isUnchanged);
   const verdict = formatVerdict(overallVerdict(all), style);
-  if (reports.length === 0) return `${verdict}: nothing has changed, so nothing was rehearsed`;
+  if (reports.length === 0) return `${verdict}: nothing has changed, so nothing was checked`;
   const count = (wanted: PathReport["verdict"]): number => reports.filter((report) => report.verdict === wanted).length;
   const counts = `${count("passed")} passed, ${count("failed")} failed, ${count("none")} without a verdict`;
   const noun = reports.some(({ valuesFile, owners }) => valuesFile || owners) ? "check" : "path";
@@ -132,7 +130,8 @@ export function formatPathReport(
   const blocks = formatFindings(findings);
   const count = (severity: string): string =>
     pluralize(blocks.filter(([first]) => first.startsWith(severity)).length, severity);
-  const summary = [pluralize(objects, "object"), count("error"), count("warning"), pluralize(needs.length, "need")];
+  const summary = [pluralize(objects, "object"), count("error"), count("warning")];
+  if (needs.length > 0) summary.push(pluralize(needs.length, "prerequisite"));
   const [cause, ...advice] = reason?.split("\n") ?? [`${summary.join(", ")} (${style.platform})`];
   const [headline, ...details] = [
     `${nameUnit(report)}: ${cause}`,

@@ -43,7 +43,7 @@ async function rehearseAll(run: PathRun, units: readonly RenderedUnit[]): Promis
   };
   await mapInParallel(selected, async (unit) => {
     rehearsed.set(unit, await rehearseUnit(selected.length > 1 ? counting : run, unit));
-    if (selected.length > 1) onRehearsed?.(`rehearsed ${count()}: ${nameUnit(unit)}`);
+    if (selected.length > 1) onRehearsed?.(`checked ${count()}: ${nameUnit(unit)}`);
   });
   return units.map((unit) => rehearsed.get(unit) ?? unit);
 }

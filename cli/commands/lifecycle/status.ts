@@ -37,7 +37,7 @@ export function describeStatus(cluster: ClusterStatus): string[] {
   const details = [kubernetesVersion && `Kubernetes ${kubernetesVersion}`, pid && `process ${pid}`].filter(Boolean);
   const rows = {
     API: url,
-    page,
+    "web UI": page,
     DNS: dns,
     ingress: cluster.ingressPort && `http://localhost:${cluster.ingressPort}`,
     "ingress TLS": cluster.ingressTlsPort && `https://localhost:${cluster.ingressTlsPort}`,

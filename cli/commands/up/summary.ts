@@ -59,6 +59,14 @@ export function buildStatus(
 /** Formats one line of the summary. A line with an empty name continues the entry above it. */
 const line = (name: string, value: string): string => `  ${dim(name.padEnd(12))}${value}`;
 
+const POD_START_TIMES: Record<UpFlags["pace"], string> = {
+  instant: "at once",
+  brisk: "in about a second",
+  real: "with realistic delays",
+};
+
+const describePace = (pace: UpFlags["pace"]): string => `pods start ${POD_START_TIMES[pace]} (--pace ${pace})`;
+
 export async function formatSummary(
   cluster: Cluster,
   plan: UpPlan,
@@ -67,14 +75,19 @@ export async function formatSummary(
   const { flags } = plan;
   const lines = [...addressLines(cluster, flags, page), ...storageAndLogLines(flags, log)];
 
-  const local = flags.environment === "local" ? ", environment local" : "";
-  lines.push(line("cluster", `${await describeContents(cluster, plan)}${local}, pace ${flags.pace}`));
+  const local = flags.environment === "local" ? " (--environment local)" : "";
+  lines.push(line("cluster", `${await describeContents(cluster, plan)}${local}, ${describePace(flags.pace)}`));
   const resumed = formatFlags(plan.resumedFlags);
   if (resumed) lines.push(line("", `with its saved options: ${resumed}`));
   if (droppedOptions) lines.push(line("", `options of the last start that are not in effect: ${droppedOptions}`));
   lines.push(...(await defaultClassLines(cluster)));
   if (!flags.environment && cluster.isNew)
-    lines.push(line("tutorials", `most expect the environment local: ${separateClusterCommand(plan, "local")}`));
+    lines.push(
+      line(
+        "tutorials",
+        `most expect Services and Ingresses on localhost. For that, run: ${separateClusterCommand(plan, "local")}`,
+      ),
+    );
   return [...lines, ...kubeconfigLines(cluster, flags)];
 }
 
@@ -92,7 +105,7 @@ async function defaultClassLines(cluster: Cluster): Promise<string[]> {
 function addressLines(cluster: Cluster, flags: UpFlags, pageUrl: string | undefined): string[] {
   const displayHost = flags.host.includes(":") ? `[${flags.host}]` : flags.host;
   const lines = [line("API", cluster.url)];
-  if (pageUrl) lines.push(line("page", pageUrl));
+  if (pageUrl) lines.push(line("web UI", pageUrl));
 
   lines.push(line("DNS", `${displayHost}:${cluster.dnsPort} (UDP and TCP)`));
   if (cluster.grpcPort) {
@@ -170,5 +183,5 @@ async function describeContents(cluster: Cluster, { flags, isUnchanged }: UpPlan
   if (isNew)
     return `${nodes}, ${flags.environment === "none" ? "no storage classes" : `storage classes of ${flags.environment}`}`;
   if (cluster.isNew) return `from ${flags.from}, ${nodes}`;
-  return `${isUnchanged ? "as it was" : "resumed"}, ${nodes}`;
+  return `${isUnchanged ? "resumed as it was" : "resumed"}, ${nodes}`;
 }

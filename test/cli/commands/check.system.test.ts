@@ -61,7 +61,7 @@ describe("mockube check", () => {
     const flags = ["--containers", "opaque", "--placeholder-secrets", "--authorization", "AlwaysAllow"];
     const objects = from(job("hook", script("exit 1")), pod("app", secretVariable("token", "key")));
     const { code, stdout } = await run(["exec", ...flags, ...objects, ...checkCommand("--min-uptime", "0")]);
-    expect(stdout).toMatch(/^warning: secret\/token.*it is opaque/s);
+    expect(stdout).toMatch(/^warning: secret\/token.*without running any program/s);
     expect(code).toBe(0);
   });
 

@@ -121,7 +121,7 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the upgrade of rendered a
     ];
     const { code, stdout } = await check(all({}), all({ releaseName: "store" }), "");
     expect(stdout).toMatch(
-      /^failed: 2 checks \(1 passed, 1 failed.*\n1 unchanged, and not rehearsed: HelmRelease default.c\n/,
+      /^failed: 2 checks \(1 passed, 1 failed.*\n1 unchanged, and not checked: HelmRelease default.c\n/,
     );
     expect(stdout).toMatch(
       /^failed: new \(HelmRelease default.a\).*\n {2}Flux uninstalls .* release name changes from a to store$/m,

@@ -34,7 +34,7 @@ describe("the text of a report", () => {
       { kind: "Job", name: "migrate", fate: "replaced", images: [{ container: "init", to: "busybox" }] },
     ] as const;
     expect(formatReports([{ ...failed, changes, remark: "main has moved on" }], STYLE).slice(0, 6)).toEqual([
-      "failed: shop: 1 object, 1 error, 0 warnings, 0 needs (here)",
+      "failed: shop: 1 object, 1 error, 0 warnings (here)",
       "  main has moved on",
       "replaces: job/migrate",
       "changes images:",

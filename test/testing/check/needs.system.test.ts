@@ -34,7 +34,7 @@ describe.runIf(hasTool("kubectl"))("the needs of a path", () => {
     ])
       expect(stdout).toContain(`\n  ${need}`);
     expect(stdout).toMatch(/not checked:\n(.*\n)* {2}1 of kind ServiceMonitor/);
-    expect(stdout).toMatch(/^passed: k8s: 2 objects, 0 errors, .*environment local\)\n/);
+    expect(stdout).toMatch(/^passed: k8s: 2 objects, 0 errors, .* \d+ prerequisites? \(.*environment local\)\n/);
   });
 
   it.each([

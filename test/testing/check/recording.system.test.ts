@@ -181,7 +181,7 @@ describe.skipIf(!hasTool("helm") || !hasTool("kubectl"))("check --against a reco
     production.write({ "plain.yaml": client(2) });
 
     const { stdout } = await production.check("plain.yaml --against prod");
-    expect(stdout).toMatch(/^passed: .* 0 errors, 0 warnings, 0 needs/);
+    expect(stdout).toMatch(/^passed: .* 0 errors, 0 warnings \(/);
     expect(stdout).toContain("nothing counts as removed");
     expect(stdout).toContain("2 other workloads");
     expect(stdout).toContain("the webhooks and APIServices of prod (1)");

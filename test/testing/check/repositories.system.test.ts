@@ -99,7 +99,7 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a repository
   });
 
   it.each([
-    ["sh monorepo", /^passed: 1 path.*\n2 unchanged, and not rehearsed: charts.db, charts.shop\n/],
+    ["sh monorepo", /^passed: 1 path.*\n2 unchanged, and not checked: charts.db, charts.shop\n/],
     ["sh as-argocd", /^passed: chart: .*\n.*synced it again/s],
   ])("runs the guide's command %s", async (info, expected) => {
     const guide = readFileSync(new URL("../../../docs/repositories.md", import.meta.url), "utf8");
@@ -131,7 +131,7 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a repository
     ).commitAndChange({});
     const idle = await project.check(". --against HEAD");
     expect(idle.stdout).toMatch(
-      /^passed: nothing has changed, so nothing was rehearsed\n12 unchanged, and not rehearsed: charts.c10, .* charts.c19, and 2 more\n$/,
+      /^passed: nothing has changed, so nothing was checked\n12 unchanged, and not checked: charts.c10, .* charts.c19, and 2 more\n$/,
     );
     expect(idle.code).toBe(0);
 
@@ -143,7 +143,7 @@ describe.runIf(hasTool("kubectl") && hasTool("helm"))("the check of a repository
       { path: "charts/c11", verdict: "passed" },
     ]);
     expect(unchanged).toHaveLength(10);
-    expect(stderr).toMatch(/^rehearsed 1 of 2: charts.c1.\nrehearsed 2 of 2: charts.c1.\n$/);
+    expect(stderr).toMatch(/^checked 1 of 2: charts.c1.\nchecked 2 of 2: charts.c1.\n$/);
     expect(code).toBe(1);
   });
 });
