@@ -5,7 +5,6 @@ import { memoize } from "../../api/machinery/memoize.js";
 import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 import { indentJson, stringify, withTypeMeta } from "../codec/encode.js";
 import { loadOnce } from "../codec/lazy.js";
-import { forEachYielding } from "../cooperative-tasks.js";
 import { ApiError, badRequest, bareInternalError, notAcceptable, type Status } from "../errors.js";
 import { decodeEntry } from "../objects/entries.js";
 import type { ListPage } from "../pipeline/contracts/responses.js";

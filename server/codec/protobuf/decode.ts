@@ -220,6 +220,18 @@ const wrongWireTypeError = (wireType: number, field: string): DecodeError =>
 /** An empty byte slice differs from a missing one, and so may the zero of a special type. */
 const isPlainScalar = (type: TypeRef): boolean => type.k === "scalar" && type.name !== "bytes";
 
+function readItems(reader: ProtobufCursor, type: TypeRef, wireType: number, items: unknown[], goName: string): void {
+  if (wireType === getWireType(type)) {
+    items.push(readValue(reader, type, undefined));
+    return;
+  }
+  if (wireType !== WireType.LengthDelimited || type.k !== "scalar") throw wrongWireTypeError(wireType, goName);
+  // A packed list: several scalars in one length-delimited field.
+  const outerEnd = reader.enter();
+  while (reader.pos < reader.end) items.push(readValue(reader, type, undefined));
+  reader.leave(outerEnd);
+}
+
 function readField(reader: ProtobufCursor, field: MessageField, wireType: number, decoded: DecodedFields): void {
   // An inlined struct is a nested message in protobuf, but its fields belong to the parent in JSON.
   if ("message" in field) {
@@ -238,15 +250,7 @@ function readField(reader: ProtobufCursor, field: MessageField, wireType: number
 
   if (type.k === "list" && !type.message) {
     decoded[jsonName] ??= [];
-    const items = decoded[jsonName] as unknown[];
-    const expected = getWireType(type.of);
-    if (wireType === expected) items.push(readValue(reader, type.of, undefined));
-    else if (wireType === WireType.LengthDelimited && type.of.k === "scalar") {
-      // A packed list: several scalars in one length-delimited field.
-      const outerEnd = reader.enter();
-      while (reader.pos < reader.end) items.push(readValue(reader, type.of, undefined));
-      reader.leave(outerEnd);
-    } else throw wrongWireTypeError(wireType, field.goName);
+    readItems(reader, type.of, wireType, decoded[jsonName] as unknown[], field.goName);
     return;
   }
 

@@ -60,10 +60,27 @@ function messageWriter({ fields }: ProtobufMessage): Write {
     }
     for (const index of embeddedIndexes) values[index] = struct;
     for (let i = 0; i < values.length; i++) {
-      if (values[i] === undefined) writer.short(bytesIfUnset[i]);
-      else valueWriters[i](writer, values[i]);
+      const value = values[i];
+      if (value === undefined) writer.short(bytesIfUnset[i]);
+      else if (writer.lastValues && typeof value === "object") writeUnlessRepeated(writer, valueWriters[i], value);
+      else valueWriters[i](writer, value);
     }
   };
+}
+
+/** The objects of a large store share their equal parts, so a field often has the very value that it had in the last item. */
+function writeUnlessRepeated(writer: ProtobufSink, write: Write, value: unknown): void {
+  const last = writer.lastValues?.get(write);
+  if (last?.value !== value) {
+    writer.lastValues?.set(write, { value });
+    write(writer, value);
+  } else if (last?.bytes) {
+    writer.raw(last.bytes);
+  } else if (last) {
+    const start = writer.length;
+    write(writer, value);
+    last.bytes = writer.finish(start);
+  }
 }
 
 export function fieldWriter(field: MessageField): FieldWrite {

@@ -63,7 +63,7 @@ export function encodeMessage(struct: string, object: object, isStored = false):
 /** Encodes a repeated field of messages. An item is a canonical object, or its message. */
 export function encodeRepeated(fieldNumber: number, struct: string, items: readonly object[]): Buffer {
   const write = structWriter(struct);
-  sink.reset();
+  sink.reset().lastValues = new Map();
   for (const item of items) {
     sink.tag(fieldNumber, WireType.LengthDelimited);
     if (item instanceof Uint8Array) sink.bytes(item);
@@ -72,6 +72,7 @@ export function encodeRepeated(fieldNumber: number, struct: string, items: reado
       sink.join();
     }
   }
+  sink.lastValues = undefined;
   return sink.finish();
 }
 

@@ -25,6 +25,9 @@ export class ProtobufSink {
   /** For each unfinished nested message, the offset of the byte reserved for its length. */
   readonly #open: number[] = [];
 
+  /** While a list is written, this has each field's last value, with its bytes once the value has occurred twice. */
+  lastValues: Map<object, { readonly value: unknown; bytes?: Buffer }> | undefined;
+
   constructor(initialSize = INITIAL_SIZE) {
     this.#data = Buffer.allocUnsafe(initialSize);
   }
@@ -34,6 +37,7 @@ export class ProtobufSink {
     if (this.#data.length > MAX_RETAINED_SIZE) this.#data = Buffer.allocUnsafe(INITIAL_SIZE);
     this.#pos = 0;
     this.#open.length = 0;
+    this.lastValues = undefined;
     return this;
   }
 
@@ -42,10 +46,10 @@ export class ProtobufSink {
     return this.#pos;
   }
 
-  /** A copy of the written bytes. */
-  finish(): Buffer {
-    const result = Buffer.allocUnsafeSlow(this.#pos);
-    this.#data.copy(result, 0, 0, this.#pos);
+  /** A copy of the bytes that were written after `start`. */
+  finish(start = 0): Buffer {
+    const result = Buffer.allocUnsafeSlow(this.#pos - start);
+    this.#data.copy(result, 0, start, this.#pos);
     return result;
   }
 

@@ -101,6 +101,18 @@ describe("protobuf compatibility with Go", () => {
     expect(parsed).toBe(0);
   });
 
+  it("gives items that share parts the bytes of separate copies", () => {
+    const kind = KINDS.find((k) => k.kind === "Pod") as (typeof KINDS)[number];
+    const containers = [{ name: "web", args: ["x".repeat(300)], ports: [{ containerPort: 80 }] }];
+    const labels = [{ app: "a" }, { app: "b" }];
+    const pods = [0, 0, 0, 1, 0, 0, 1, 1, 1].map((label, i) => ({
+      metadata: { name: `web-${i}`, labels: labels[label] },
+      spec: { containers, initContainers: i % 2 ? containers : undefined },
+    }));
+    const encode = (objects: object[]): Buffer => encodeListItems(objects as KeyValue[], kind, (object) => object);
+    expect(encode(pods)).toEqual(Buffer.concat(pods.map((pod) => encode([structuredClone(pod)]))));
+  });
+
   it("does not encode Tables or custom resources", () => {
     expect(encodeProtobuf({ kind: "Table", apiVersion: "meta.k8s.io/v1" })).toBeUndefined();
     expect(encodeProtobuf({ kind: "Thing", apiVersion: "example.com/v1" })).toBeUndefined();
