@@ -162,8 +162,8 @@ describe("encoding", () => {
   });
 
   it("wraps items in a list envelope", () => {
-    const { head, separator, tail } = listFrame("v1", "PodList", { resourceVersion: "5" });
-    expect(`${head}{"metadata":{}}${separator}{"metadata":{}}${tail}`).toBe(
+    const { head, tail } = listFrame("v1", "PodList", { resourceVersion: "5" });
+    expect(`${head}{"metadata":{}},{"metadata":{}}${tail}`).toBe(
       '{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"5"},"items":[{"metadata":{}},{"metadata":{}}]}\n',
     );
     expect(JSON.parse(`${head}${tail}`).items).toEqual([]);

@@ -59,6 +59,6 @@ describe("a server with a connection that never completes its handshake", () => 
     const silent = net.connect(Number(new URL(server.cluster.url).port), "127.0.0.1");
     onTestFinished(() => void silent.destroy());
     await once(silent, "connect");
-    expect(await server.request("get", "/version")).toMatchObject({ status: 200 });
+    expect(await server.request("get", "/version")).toMatchObject({ code: 200 });
   });
 });
