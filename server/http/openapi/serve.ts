@@ -71,16 +71,18 @@ export async function serveV2(
 export async function serveIndex(
   documents: OpenApiDocuments,
   aggregatedUrls: ReadonlyMap<string, string>,
-  { reply }: NonResourceRequest,
+  { request, reply }: NonResourceRequest,
 ): Promise<void> {
   const paths: Record<string, { readonly serverRelativeURL: string }> = {};
   const names =
     aggregatedUrls.size > 0 ? [...new Set([...documents.names, ...aggregatedUrls.keys()])].sort() : documents.names;
-  // This may render hundreds of documents.
+  // This may render the documents of built-in groups, and hash hundreds of CRDs.
   await forEachYielding(names, (name) => {
     const local = documents.v3(name);
     paths[name] = { serverRelativeURL: local ? urlOf(name, local) : (aggregatedUrls.get(name) as string) };
   });
+  // Upstream answers 304 within the second of the client's copy, so `kubectl explain` can miss a CRD that has just changed.
+  delete request.headers["if-modified-since"];
   sendContent(reply, "text/plain; charset=utf-8", new Date(), Buffer.from(JSON.stringify({ paths })));
 }
 

@@ -104,6 +104,11 @@ describe("openapi over HTTP", () => {
     expect([head.headers["content-length"], head.body]).toEqual([whole.headers["content-length"], ""]);
   });
 
+  it("sends the index to a client that has one from the same second, which may be stale", async () => {
+    const since = new Date(Date.now() + 60_000).toUTCString();
+    expect((await get("/openapi/v3", { "if-modified-since": since })).statusCode).toBe(200);
+  });
+
   it("updates the index when kinds are added", async () => {
     const kinds = new KindCatalogue(KINDS.filter((k) => k.group === ""));
     const changing = serve(kinds);
