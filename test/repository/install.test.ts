@@ -61,7 +61,7 @@ describe("the dependency tree", () => {
 
   it("names the same versions of Node in the README, in `engines` and in the error message", () => {
     expect(unsupportedNodeMessage("24.12.0")).toBe(
-      `mockube requires ${/^Needs (Node .+? or newer)\./m.exec(read("README.md"))?.[1]}, but this is Node 24.12.0`,
+      `mockube requires ${/Node \d+ or newer/.exec(read("README.md"))?.[0]}, but this is Node 24.12.0`,
     );
     for (const version of ["8.17.0", "25.9.0", "26.0.0", "27.1.0", "100.0.0"])
       expect(unsupportedNodeMessage(version) === undefined, version).toBe(fits(version, manifest.engines.node));
